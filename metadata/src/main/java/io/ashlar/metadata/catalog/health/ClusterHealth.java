@@ -18,7 +18,6 @@ import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -82,18 +81,18 @@ public final class ClusterHealth {
      */
     public ClusterHealth(Health health, Set<VolumeId> lacking, Set<VolumeId> withoutMirror) {
         this.health = health;
-        this.tables = health.tables();
+        this.tables = health.tables;
         this.degradedIds = new HashSet<>(lacking);
         this.withoutMirror = withoutMirror;
         this.keyUse = KeyUse.of(tables);
-        this.hasFullFileSystem = !health.leader().avoided().fullDevices().isEmpty();
-        Stream.concat(health.states().suspectExtents(), health.states().extentsWithBadBlocks())
+        this.hasFullFileSystem = !health.leader.avoided().fullDevices().isEmpty();
+        Stream.concat(health.states.suspectExtents(), health.states.extentsWithBadBlocks())
                 .distinct()
                 .forEach(this::addImpaired);
         for (DeviceRow device : tables.devices().rows()) {
-            if (health.states().hung().contains(device.id())) {
+            if (health.states.hung().contains(device.id())) {
                 addVolumes(device.id(), affected);
-            } else if (health.space().on(device.id()) == Verdict.NO) {
+            } else if (health.space.on(device.id()) == Verdict.NO) {
                 addVolumes(device.id(), onFullDevice);
             }
         }
@@ -101,7 +100,7 @@ public final class ClusterHealth {
         Set<VolumeId> candidates = candidates();
         if (candidates.size() > tables.tally().volumes() / SCAN_DIVISOR + ProblemKind.MAX_LISTED
                 || keyUse.volumes().keySet().stream()
-                        .anyMatch(master -> isOut(health.keys().of(master)))) {
+                        .anyMatch(master -> isOut(health.keys.of(master)))) {
             tables.volumes().scan((_, volume) -> count(volume));
         } else {
             candidates.forEach(id -> count(tables.volumes().require(id)));
@@ -129,8 +128,8 @@ public final class ClusterHealth {
         }
         affected.add(extent.volume());
         int wanted = tables.volumes().require(extent.volume()).policy().mirrors();
-        ExtentMembers members = health.states().members(extent);
-        int whole = health.states().wholeCopies(members.kept()).size();
+        ExtentMembers members = health.states.members(extent);
+        int whole = health.states.wholeCopies(members.kept()).size();
         if (whole < wanted && whole < ExtentMembers.servers(members.reachable()).size()) {
             degradedIds.add(extent.volume());
             impairedExtents += ExtentMembers.servers(members.reachable()).size() < wanted ? 0 : 1;
@@ -149,8 +148,8 @@ public final class ClusterHealth {
         // During a move, a volume may have enough mirrors, but on too few servers.
         boolean incomplete = degradedIds.contains(id) || unsettled.contains(id);
         if (withoutMirror.contains(id)
-                || isOut(health.parents().of(volume))
-                || isOut(health.keys().of(volume))) {
+                || isOut(health.parents.of(volume))
+                || isOut(health.keys.of(volume))) {
             unavailable.add(volume);
         } else if (affected.contains(id)
                 || (onFullDevice.contains(id) && hasFullFileSystem)
@@ -164,8 +163,7 @@ public final class ClusterHealth {
     }
 
     private static boolean isOut(Dependency needed) {
-        return !needed.faults().isEmpty()
-                && needed.faults().stream().anyMatch(fault -> fault.kind().unavailable());
+        return needed.faults().stream().anyMatch(fault -> fault.kind().unavailable());
     }
 
     private void count(VolumeRow volume, VolumeCondition condition) {
@@ -217,21 +215,11 @@ public final class ClusterHealth {
                         degraded.first.stream().map(volumes::degraded),
                         unavailable.first.stream()
                                 .flatMap(volume -> volumes.unavailable(volume).stream()),
-                        withOverriddenParent()
+                        health.parents
+                                .clonesOf(health.parents::mayBeLost)
                                 .flatMap(volume -> volumes.parentOverridden(volume).stream())
                                 .limit(ProblemKind.MAX_LISTED))
                 .flatMap(problems -> problems)
                 .toList();
-    }
-
-    private Stream<VolumeRow> withOverriddenParent() {
-        List<VolumeId> clones = new ArrayList<>();
-        tables.table(Schema.CLONES)
-                .scan((key, clone) -> {
-                    if (health.parents().mayBeLost(key.origin())) {
-                        clones.add(clone);
-                    }
-                });
-        return clones.stream().map(id -> tables.volumes().require(id)).filter(VolumeRow::live);
     }
 }

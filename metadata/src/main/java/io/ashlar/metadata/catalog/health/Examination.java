@@ -50,12 +50,12 @@ final class Examination {
     }
 
     VolumeCondition run() {
-        volume.extents().forEach(id -> examine(health.tables().extents().require(id)));
+        volume.extents().forEach(id -> examine(health.tables.extents().require(id)));
 
-        Dependency needs = health.parents().of(volume).and(health.keys().of(volume));
+        Dependency needs = health.parents.of(volume).and(health.keys.of(volume));
         List<VolumeFault> faults = new ArrayList<>(needs.faults());
         addLostBlocks(faults);
-        ReplicationHealth.roleFault(health.tables(), volume.id()).ifPresent(faults::add);
+        ReplicationHealth.roleFault(health.tables, volume.id()).ifPresent(faults::add);
         RewriteRow.describe(volume)
                 .ifPresent(what ->
                         faults.add(VolumeFault.of(VolumeFault.Kind.REWRITE, List.of(), what)));
@@ -69,13 +69,13 @@ final class Examination {
                 usable,
                 faults,
                 needs.margin().filter(_ -> marginsKnown).map(this::tolerance),
-                SourceRule.of(health.tables(), volume.id())
+                SourceRule.of(health.tables, volume.id())
                         .filter(_ -> volume.hasSource())
                         .map(SourceRow::percent));
     }
 
     private void addLostBlocks(List<VolumeFault> faults) {
-        List<LostRange> lost = health.lost().of(volume);
+        List<LostRange> lost = health.lost.of(volume);
         if (!lost.isEmpty() || health.hasUnreadableBlock(volume.id())) {
             faults.add(
                     VolumeFault.of(
@@ -83,7 +83,7 @@ final class Examination {
                             List.of(),
                             lost.isEmpty() ? "" : LostBlocks.describe(lost)));
         }
-        List<SnapshotRow> snapshots = health.lost().snapshotsOf(volume.id());
+        List<SnapshotRow> snapshots = health.lost.snapshotsOf(volume.id());
         if (!snapshots.isEmpty()) {
             faults.add(
                     VolumeFault.of(
@@ -92,7 +92,7 @@ final class Examination {
                             "%s of its snapshot %s%s"
                                     .formatted(
                                             LostBlocks.describe(
-                                                    health.lost().of(snapshots.getFirst())),
+                                                    health.lost.of(snapshots.getFirst())),
                                             snapshots.getFirst().name(),
                                             snapshots.size() == 1
                                                     ? ""
@@ -104,19 +104,19 @@ final class Examination {
     }
 
     private FailureTolerance tolerance(Margin needs) {
-        Margin least = reads.min(needs).min(health.machines().quorum());
+        Margin least = reads.min(needs).min(health.machines.quorum());
         return new FailureTolerance(
                 least.failures(),
                 least.min(writes).failures(),
                 least.limit(),
                 least.critical().stream().sorted().toList(),
-                health.machines().sparePeers());
+                health.machines.sparePeers());
     }
 
     private void examine(ExtentRow extent) {
-        ExtentMembers members = health.states().members(extent);
+        ExtentMembers members = health.states.members(extent);
         Set<ServerId> copies = ExtentMembers.servers(members.kept());
-        Set<ServerId> whole = health.states().wholeCopies(members.kept());
+        Set<ServerId> whole = health.states.wholeCopies(members.kept());
         // Damaged mirrors can make up one copy together.
         usable = Math.min(usable, Math.max(whole.size(), Math.min(1, copies.size())));
         reachable = Math.min(reachable, ExtentMembers.servers(members.reachable()).size());
@@ -125,7 +125,7 @@ final class Examination {
                         inSync,
                         extent.retiring().isEmpty()
                                 ? extent.current().size()
-                                : Availability.copies(health.tables(), extent.current().stream()));
+                                : Availability.copies(health.tables, extent.current().stream()));
         addUnusable(extent, members);
         if (members.recoverable() == Verdict.NO) {
             addOutage(members);
@@ -139,7 +139,7 @@ final class Examination {
             examineWrites(extent, members, copies);
         }
         marginsKnown &= members.unreported().isEmpty();
-        Machines machines = health.machines();
+        Machines machines = health.machines;
         writes =
                 writes.min(
                         machines.margin(
@@ -177,7 +177,7 @@ final class Examination {
             add(VolumeFault.Kind.WRITES_UNREPORTED, members.unreported());
         }
         for (LocationRow at : members.trusted().isEmpty() ? members.reachable() : members.kept()) {
-            switch (health.space().on(at.device())) {
+            switch (health.space.on(at.device())) {
                 case NO -> {
                     if (!leavesWhenFull(extent, members, at)) {
                         add(VolumeFault.Kind.DEVICE_FULL, List.of(at));
@@ -190,14 +190,14 @@ final class Examination {
         // A takeover drops a hung member. A coordinator that is serving keeps it for the minimum,
         // and also if it is full, because no write is sent that could time out.
         for (LocationRow at : members.absent()) {
-            if (!health.states().hung().contains(at.device())
-                    || LeaseRule.basis(health.tables(), volume.lease()).isPresent()) {
+            if (!health.states.hung().contains(at.device())
+                    || LeaseRule.basis(health.tables, volume.lease()).isPresent()) {
                 continue;
             }
             if (members.kept().size() < policy.minInSync()) {
                 add(VolumeFault.Kind.WAITS_FOR_DEVICE, List.of(at));
             }
-            if (health.space().on(at.device()) == Verdict.NO) {
+            if (health.space.on(at.device()) == Verdict.NO) {
                 add(VolumeFault.Kind.DEVICE_FULL, List.of(at));
             }
         }
@@ -205,18 +205,17 @@ final class Examination {
 
     /** Whether any coordinator would continue without this member, whose device is full. */
     private boolean leavesWhenFull(ExtentRow extent, ExtentMembers members, LocationRow member) {
-        LeaderView leader = health.leader();
+        LeaderView leader = health.leader;
         List<LocationRow> others =
                 members.kept().stream()
                         .filter(at ->
                                 !leader.avoided()
-                                        .includes(Views.device(health.tables(), at.mirror())))
+                                        .includes(Views.device(health.tables, at.mirror())))
                         .filter(at ->
-                                health.space()
-                                        .hasFree(at.device(), SlowDeviceLimits.MIN_FREE_BYTES))
+                                health.space.hasFree(at.device(), SlowDeviceLimits.MIN_FREE_BYTES))
                         .toList();
         return leader.avoided().fullDevices().contains(member.device())
-                && health.states().availability().canDoWithout(extent, member.mirror())
+                && health.states.availability().canDoWithout(extent, member.mirror())
                 && ExtentMembers.servers(others).size()
                         >= SlowDeviceLimits.requiredCopies(volume.policy())
                 && leader.loads().allMatch(load -> load.probes().isPresent());
@@ -225,19 +224,19 @@ final class Examination {
     /** Adds the mirrors that the tables alone would show as usable, or as resyncing. */
     private void addUnusable(ExtentRow extent, ExtentMembers members) {
         members.suspect().forEach(at -> addMirror(VolumeFault.Kind.SUSPECT, at));
-        if (!health.states().damage().mirrors().isEmpty()) {
+        if (!health.states.damage().mirrors().isEmpty()) {
             members.reachable().stream()
-                    .filter(at -> health.states().isDamaged(at.mirror()))
+                    .filter(at -> health.states.isDamaged(at.mirror()))
                     .forEach(at -> addMirror(VolumeFault.Kind.MIRROR_DAMAGED, at));
         }
-        if (health.states().hung().isEmpty() && health.leader().cutOff().isEmpty()) {
+        if (health.states.hung().isEmpty() && health.leader.cutOff().isEmpty()) {
             return;
         }
         for (MirrorId mirror : extent.mirrors()) {
-            LocationRow at = health.tables().locations().require(mirror);
-            if (health.leader().cutOff().contains(at.server())) {
+            LocationRow at = health.tables.locations().require(mirror);
+            if (health.leader.cutOff().contains(at.server())) {
                 addMirror(VolumeFault.Kind.CUT_OFF, at);
-            } else if (health.states().hung().contains(at.device())) {
+            } else if (health.states.hung().contains(at.device())) {
                 addMirror(VolumeFault.Kind.HUNG, at);
             }
         }

@@ -19,16 +19,15 @@ import java.util.Set;
  * Not thread-safe.
  */
 public final class Health {
-
-    private final TablesView tables;
-    private final LeaderView leader;
-    private final Set<String> peersDown;
-    private final MirrorStates states;
-    private final Machines machines;
-    private final Parents parents;
-    private final Keys keys;
-    private final LostBlocks lost;
-    private final FreeSpace space;
+    final TablesView tables;
+    final LeaderView leader;
+    final Set<String> peersDown;
+    final MirrorStates states;
+    final Machines machines;
+    final Parents parents;
+    final Keys keys;
+    final LostBlocks lost;
+    final FreeSpace space;
     private final Set<VolumeId> withUnreadableBlock = new HashSet<>();
 
     /**
@@ -73,42 +72,6 @@ public final class Health {
     /** Returns the devices whose mirrors are unreachable. */
     public Set<DeviceId> missingDevices() {
         return states.missing();
-    }
-
-    TablesView tables() {
-        return tables;
-    }
-
-    LeaderView leader() {
-        return leader;
-    }
-
-    Set<String> peersDown() {
-        return peersDown;
-    }
-
-    MirrorStates states() {
-        return states;
-    }
-
-    Machines machines() {
-        return machines;
-    }
-
-    FreeSpace space() {
-        return space;
-    }
-
-    Parents parents() {
-        return parents;
-    }
-
-    LostBlocks lost() {
-        return lost;
-    }
-
-    Keys keys() {
-        return keys;
     }
 
     boolean hasUnreadableBlock(VolumeId volume) {

@@ -29,12 +29,12 @@ record KeyUse(Map<MasterId, Long> volumes) {
      */
     List<Problem> problems(Health health) {
         List<Problem> problems = new ArrayList<>();
-        new TreeMap<>(health.leader().reports())
+        new TreeMap<>(health.leader.reports())
                 .forEach((server, report) -> {
                     volumes.forEach((master, count) -> {
                         if (!report.has(master)
                                 && (!report.masterKeys().isEmpty()
-                                        || storesMirrors(health.tables(), server))) {
+                                        || storesMirrors(health.tables, server))) {
                             problems.add(describe(server, master, count));
                         }
                     });

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.catalog.health;
 
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.MirrorStates;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.ExtentCut;
@@ -14,11 +15,14 @@ import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.replication.LostRange;
 import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Examines the snapshots from which clones read. Reading a snapshot needs no takeover, so any
@@ -64,34 +68,45 @@ final class Parents {
 
     /** Whether an override may have lost a snapshot or an ancestor. It reads no mirror's row. */
     boolean mayBeLost(SnapshotKey key) {
-        Boolean found = overridden.get(key);
-        if (found == null) {
-            SnapshotRow snapshot = tables.snapshots().require(key);
-            found =
-                    snapshot.cuts().stream()
-                                    .anyMatch(cut ->
-                                            tables.extents().require(cut.extent()).mayHaveLost(cut))
-                            || snapshot.origin()
-                                    .filter(parent -> mayBeLost(parent.key()))
-                                    .isPresent();
-            overridden.put(key, found);
-        }
-        return found;
+        return inChain(
+                key,
+                overridden,
+                snapshot ->
+                        snapshot.cuts().stream()
+                                .anyMatch(cut ->
+                                        tables.extents().require(cut.extent()).mayHaveLost(cut)));
     }
 
     /** Whether a snapshot or an ancestor has a lost block. */
     boolean isDamaged(SnapshotKey key) {
-        Boolean found = damaged.get(key);
+        return inChain(key, damaged, snapshot -> !lost.of(snapshot).isEmpty());
+    }
+
+    private boolean inChain(
+            SnapshotKey key, Map<SnapshotKey, Boolean> known, Predicate<SnapshotRow> wanted) {
+        Boolean found = known.get(key);
         if (found == null) {
             SnapshotRow snapshot = tables.snapshots().require(key);
             found =
-                    !lost.of(snapshot).isEmpty()
+                    wanted.test(snapshot)
                             || snapshot.origin()
-                                    .filter(parent -> isDamaged(parent.key()))
+                                    .filter(parent -> inChain(parent.key(), known, wanted))
                                     .isPresent();
-            damaged.put(key, found);
+            known.put(key, found);
         }
         return found;
+    }
+
+    /** Returns the clones that are not deleted, and whose parent snapshot passes this test. */
+    Stream<VolumeRow> clonesOf(Predicate<SnapshotKey> parent) {
+        List<VolumeId> clones = new ArrayList<>();
+        tables.heirs()
+                .scan((key, clone) -> {
+                    if (parent.test(key.origin())) {
+                        clones.add(clone);
+                    }
+                });
+        return clones.stream().map(tables.volumes()::require).filter(VolumeRow::live);
     }
 
     private Dependency examine(SnapshotRow snapshot) {

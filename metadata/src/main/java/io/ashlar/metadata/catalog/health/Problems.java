@@ -14,6 +14,7 @@ import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.MaintenanceWindow;
 import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
@@ -72,7 +73,8 @@ public final class Problems {
                     && !leader.impairments().has(server.id())) {
                 unreached(server).ifPresent(problems::add);
             }
-            maintenance(server).ifPresent(problems::add);
+            server.maintenance()
+                    .ifPresent(window -> problems.add(maintenance(server.id(), window)));
             if (server.draining()) {
                 stuck(server).ifPresent(problems::add);
             }
@@ -85,23 +87,20 @@ public final class Problems {
         return DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time) + "Z";
     }
 
-    private static Optional<Problem> maintenance(ServerRow server) {
-        Remedy exit = Action.EXIT_MAINTENANCE.on(server.id());
-        return server.maintenance()
-                .map(window -> {
-                    String until = utc(window.untilMillis());
-                    return window.expired()
-                            ? ProblemKind.MAINTENANCE_EXPIRED.of(
-                                    server.id().name(),
-                                    Advice.of(
-                                            "the maintenance mode of server '%s' expired at %s, so repair is no longer delayed: run %s, or enter it again",
-                                            server.id(), until, exit))
-                            : ProblemKind.MAINTENANCE.of(
-                                    server.id().name(),
-                                    Advice.of(
-                                            "server '%s' is in maintenance mode until %s: when the work is done, run %s",
-                                            server.id(), until, exit));
-                });
+    private static Problem maintenance(ServerId server, MaintenanceWindow window) {
+        Remedy exit = Action.EXIT_MAINTENANCE.on(server);
+        String until = utc(window.untilMillis());
+        return window.expired()
+                ? ProblemKind.MAINTENANCE_EXPIRED.of(
+                        server.name(),
+                        Advice.of(
+                                "the maintenance mode of server '%s' expired at %s, so repair is no longer delayed: run %s, or enter it again",
+                                server, until, exit))
+                : ProblemKind.MAINTENANCE.of(
+                        server.name(),
+                        Advice.of(
+                                "server '%s' is in maintenance mode until %s: when the work is done, run %s",
+                                server, until, exit));
     }
 
     /**
@@ -131,7 +130,7 @@ public final class Problems {
                 .sorted(Comparator.comparing(Problem::subject))
                 .limit(ProblemKind.MAX_LISTED)
                 .forEach(problems::add);
-        problems.addAll(SpaceWaits.find(tables, leader, availability));
+        problems.addAll(SpaceWaits.find(tables, leader));
         problems.addAll(StalledCopies.find(tables, leader));
         problems.addAll(InterruptedRewrites.find(tables, leader));
         tables.table(Schema.MISSING_DATA).rows().stream()
@@ -299,36 +298,37 @@ public final class Problems {
             }
         }
         String mirrors = (placed.size() == MAX_CHECKED_MIRRORS ? "at least " : "") + stuck;
-        return example.map(unplaced -> {
-            VolumeRow volume = unplaced.volume();
-            int wanted = volume.policy().mirrors();
-            Set<ServerId> usable = placement.usable(volume.policy());
-            boolean few = usable.size() < wanted;
-            String why =
-                    few
-                            ? "volume '%s' needs %s servers, and without this one %s can hold mirrors (%s)"
-                                    .formatted(
-                                            Views.reference(tables, volume),
-                                            wanted,
-                                            usable.size(),
-                                            Placement.names(usable))
-                            : "no device of another server has room for the mirrors of volume '%s'%s%s"
-                                    .formatted(
-                                            Views.reference(tables, volume),
-                                            volume.policy().strictZones()
-                                                    ? " in a separate zone"
-                                                    : "",
-                                            unplaced.need());
-            return ProblemKind.STUCK.of(
-                    server.id().name(),
-                    Advice.of(
-                            "server '%s' cannot be drained: %s of its mirrors have nowhere to go, because %s; add %s, or keep this one with %s",
-                            server.id(),
-                            mirrors,
-                            why,
-                            few ? "a server" : "devices",
-                            Action.UNDRAIN_SERVER.on(server.id())));
-        });
+        if (example.isEmpty()) {
+            return Optional.empty();
+        }
+        Unplaced unplaced = example.get();
+        VolumeRow volume = unplaced.volume();
+        int wanted = volume.policy().mirrors();
+        Set<ServerId> usable = placement.usable(volume.policy());
+        boolean few = usable.size() < wanted;
+        String why =
+                few
+                        ? "volume '%s' needs %s servers, and without this one %s can hold mirrors (%s)"
+                                .formatted(
+                                        Views.reference(tables, volume),
+                                        wanted,
+                                        usable.size(),
+                                        Placement.names(usable))
+                        : "no device of another server has room for the mirrors of volume '%s'%s%s"
+                                .formatted(
+                                        Views.reference(tables, volume),
+                                        volume.policy().strictZones() ? " in a separate zone" : "",
+                                        unplaced.need());
+        return Optional.of(
+                ProblemKind.STUCK.of(
+                        server.id().name(),
+                        Advice.of(
+                                "server '%s' cannot be drained: %s of its mirrors have nowhere to go, because %s; add %s, or keep this one with %s",
+                                server.id(),
+                                mirrors,
+                                why,
+                                few ? "a server" : "devices",
+                                Action.UNDRAIN_SERVER.on(server.id()))));
     }
 
     /** Returns the first mirrors on a server, up to the limit. */

@@ -22,9 +22,8 @@ public final class ReplicationHealth {
 
     public ReplicationHealth(Health health) {
         this.health = health;
-        this.tables = health.tables();
-        this.unreported =
-                !health.leader().reports().keySet().containsAll(Views.liveServers(tables));
+        this.tables = health.tables;
+        this.unreported = !health.leader.reports().keySet().containsAll(Views.liveServers(tables));
     }
 
     /** Returns the fault of a volume whose group refuses clients. */
@@ -52,7 +51,7 @@ public final class ReplicationHealth {
     }
 
     List<LostRange> lost(ReplicationRow row) {
-        LostBlocks lost = health.lost();
+        LostBlocks lost = health.lost;
         if (row.volumes().stream().noneMatch(lost.candidates()::contains)) {
             return List.of();
         }

@@ -28,8 +28,8 @@ public final class ReplicationProblems {
     private ReplicationProblems() {}
 
     public static List<Problem> find(Health health) {
-        TablesView tables = health.tables();
-        long nowMillis = health.leader().clockMillis();
+        TablesView tables = health.tables;
+        long nowMillis = health.leader.clockMillis();
         List<ReplicationRow> groups = tables.table(Schema.REPLICATIONS).rows();
         List<Problem> problems = new ArrayList<>();
         groups.stream()

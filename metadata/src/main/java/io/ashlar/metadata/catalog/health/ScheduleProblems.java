@@ -16,6 +16,7 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.Schedule;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.SelectedVolume;
 import io.ashlar.metadata.model.SelectorRow;
@@ -25,6 +26,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -42,14 +45,16 @@ public final class ScheduleProblems {
     static List<Problem> find(TablesView tables, long now) {
         List<Problem> problems = new ArrayList<>();
         Map<SelectorRow, List<Problem>> bySelector = new LinkedHashMap<>();
-        for (ScheduleRow row : tables.schedules().rows()) {
-            for (Problem problem : problems(tables, row)) {
-                SelectorRule.owner(tables, row.id(), row.volumes())
-                        .map(owner -> listOf(bySelector, owner))
-                        .orElse(problems)
-                        .add(problem);
-            }
-        }
+        BiConsumer<Schedule, List<Problem>> add =
+                (schedule, found) -> {
+                    if (!found.isEmpty()) {
+                        SelectorRule.owner(tables, schedule.id(), schedule.volumes())
+                                .map(owner -> listOf(bySelector, owner))
+                                .orElse(problems)
+                                .addAll(found);
+                    }
+                };
+        tables.schedules().rows().forEach(row -> add.accept(row, problems(tables, row)));
         List<JobRow> jobs = tables.jobs().rows();
         if (!jobs.isEmpty() && tables.runners().rows().isEmpty()) {
             problems.add(
@@ -57,22 +62,9 @@ public final class ScheduleProblems {
                             "",
                             "backups are scheduled, but no runner is alive: start 'ashlar runner'"));
         }
-        for (JobRow job : jobs) {
-            for (Problem problem : problemsOf(tables, job, now)) {
-                SelectorRule.owner(tables, job.id(), job.volumes())
-                        .map(owner -> listOf(bySelector, owner))
-                        .orElse(problems)
-                        .add(problem);
-            }
-        }
+        jobs.forEach(job -> add.accept(job, problemsOf(tables, job, now)));
         for (DrillRow drill : tables.table(Schema.DRILLS).rows()) {
-            for (Problem problem : problemsOf(tables, drill, now)) {
-                SelectorRule.owner(
-                                tables, drill.job(), tables.jobs().require(drill.job()).volumes())
-                        .map(owner -> listOf(bySelector, owner))
-                        .orElse(problems)
-                        .add(problem);
-            }
+            add.accept(tables.jobs().require(drill.job()), problemsOf(tables, drill, now));
         }
         bySelector.forEach((selector, found) -> problems.addAll(summarize(selector, found)));
         if (Stream.of(Assignment.State.values())
@@ -90,22 +82,21 @@ public final class ScheduleProblems {
         List<Problem> problems = new ArrayList<>();
         VolumeSchedules.snapshots(tables, volume)
                 .forEach(row -> problems.addAll(problems(tables, row)));
-        VolumeSchedules.jobs(tables, volume)
-                .forEach(job -> {
-                    problems.addAll(problemsOf(tables, job, leader.nowMillis()));
-                    tables.table(Schema.DRILLS)
-                            .get(job.id())
-                            .ifPresent(drill ->
-                                    problems.addAll(problemsOf(tables, drill, leader.nowMillis())));
-                });
+        long now = leader.nowMillis();
+        for (JobRow job : VolumeSchedules.jobs(tables, volume)) {
+            problems.addAll(problemsOf(tables, job, now));
+            tables.table(Schema.DRILLS)
+                    .get(job.id())
+                    .ifPresent(drill -> problems.addAll(problemsOf(tables, drill, now)));
+        }
         problems.removeIf(problem -> !problem.subject().equals(q.volume()));
-        blocked(
-                        tables,
-                        volume.stream()
-                                .flatMap(id -> tables.table(Schema.SELECTED).get(id).stream())
-                                .toList())
-                .forEach(problem ->
-                        problems.add(new Problem(problem.kind(), q.volume(), problem.message())));
+        List<SelectedVolume> selected =
+                volume.stream()
+                        .flatMap(id -> tables.table(Schema.SELECTED).get(id).stream())
+                        .toList();
+        for (Problem problem : blocked(tables, selected)) {
+            problems.add(new Problem(problem.kind(), q.volume(), problem.message()));
+        }
         return new Answer.ScheduleProblems(problems);
     }
 
@@ -117,13 +108,20 @@ public final class ScheduleProblems {
         if (schedule.failure().isEmpty() || ReplicationRule.pauses(tables, schedule.volumes())) {
             return List.of();
         }
+        return ofEachVolume(
+                tables,
+                schedule,
+                ProblemKind.SCHEDULE,
+                name ->
+                        "the last snapshot of volume '%s' that was due every %s was not taken: %s"
+                                .formatted(name, schedule.every(), schedule.failure()));
+    }
+
+    private static List<Problem> ofEachVolume(
+            TablesView tables, Schedule schedule, ProblemKind kind, UnaryOperator<String> message) {
         return schedule.volumes().stream()
                 .map(volume -> Views.name(tables, volume))
-                .map(name ->
-                        ProblemKind.SCHEDULE.of(
-                                name,
-                                "the last snapshot of volume '%s' that was due every %s was not taken: %s"
-                                        .formatted(name, schedule.every(), schedule.failure())))
+                .map(name -> kind.of(name, message.apply(name)))
                 .toList();
     }
 
@@ -205,22 +203,17 @@ public final class ScheduleProblems {
 
     /** Reports a problem for each volume of a job that has failed or is overdue. */
     private static List<Problem> problemsOf(TablesView tables, JobRow job, long now) {
-        List<Problem> problems = new ArrayList<>();
-        if ((job.overdue(now) || !job.state().failure().isEmpty())
-                && !ReplicationRule.pauses(tables, job.volumes())) {
-            for (VolumeId volume : job.volumes()) {
-                String name = Views.name(tables, volume);
-                problems.add(
-                        ProblemKind.BACKUP.of(
-                                name,
-                                "the scheduled backup of volume '%s' to %s %s"
-                                        .formatted(
-                                                name,
-                                                job.task().store(),
-                                                describeProblem(job, now))));
-            }
+        if ((!job.overdue(now) && job.state().failure().isEmpty())
+                || ReplicationRule.pauses(tables, job.volumes())) {
+            return List.of();
         }
-        return problems;
+        return ofEachVolume(
+                tables,
+                job,
+                ProblemKind.BACKUP,
+                name ->
+                        "the scheduled backup of volume '%s' to %s %s"
+                                .formatted(name, job.task().store(), describeProblem(job, now)));
     }
 
     private static String describeProblem(JobRow job, long now) {
@@ -241,25 +234,18 @@ public final class ScheduleProblems {
 
     /** Reports a problem for each volume whose drill has failed or is overdue. */
     private static List<Problem> problemsOf(TablesView tables, DrillRow row, long now) {
-        List<Problem> problems = new ArrayList<>();
-        if (row.state().failures() == 0 && !row.overdue(now)) {
-            return problems;
-        }
         JobRow job = tables.jobs().require(row.job());
-        if (row.state().failures() > 0 || !ReplicationRule.pauses(tables, job.volumes())) {
-            for (VolumeId volume : job.volumes()) {
-                String name = Views.name(tables, volume);
-                problems.add(
-                        ProblemKind.DRILL.of(
-                                name,
-                                "the restore drill of volume '%s' from %s %s"
-                                        .formatted(
-                                                name,
-                                                job.task().store(),
-                                                describe(row, job, name))));
-            }
+        if (row.state().failures() == 0
+                && (!row.overdue(now) || ReplicationRule.pauses(tables, job.volumes()))) {
+            return List.of();
         }
-        return problems;
+        return ofEachVolume(
+                tables,
+                job,
+                ProblemKind.DRILL,
+                name ->
+                        "the restore drill of volume '%s' from %s %s"
+                                .formatted(name, job.task().store(), describe(row, job, name)));
     }
 
     private static String describe(DrillRow row, JobRow job, String volume) {

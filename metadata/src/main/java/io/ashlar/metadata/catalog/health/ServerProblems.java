@@ -21,11 +21,11 @@ final class ServerProblems {
     /** {@code users} names what takes the space of a device. */
     static List<Problem> find(Health health, Function<DeviceId, String> users) {
         List<Problem> problems = new ArrayList<>();
-        for (DeviceRow device : health.tables().devices().rows()) {
-            if (health.states().hung().contains(device.id())) {
+        for (DeviceRow device : health.tables.devices().rows()) {
+            if (health.states.hung().contains(device.id())) {
                 problems.add(hung(device));
             } else if (!health.missingDevices().contains(device.id())
-                    && health.space().on(device.id()) == Verdict.NO) {
+                    && health.space.on(device.id()) == Verdict.NO) {
                 problems.add(
                         hasFullFileSystem(health, device)
                                 ? fullFileSystem(device)
@@ -36,9 +36,9 @@ final class ServerProblems {
                                                 : ""));
             }
         }
-        health.peersDown().stream()
+        health.peersDown.stream()
                 .sorted()
-                .forEach(peer -> problems.add(down(peer, health.machines().sparePeers())));
+                .forEach(peer -> problems.add(down(peer, health.machines.sparePeers())));
         return problems;
     }
 
@@ -62,7 +62,7 @@ final class ServerProblems {
     }
 
     private static boolean hasFullFileSystem(Health health, DeviceRow device) {
-        return health.leader()
+        return health.leader
                 .report(device.server())
                 .load()
                 .demand()

@@ -42,21 +42,21 @@ public final class SpaceWaits {
     private final Availability availability;
     private final Map<VolumeId, Problem> found = new HashMap<>();
 
-    private SpaceWaits(TablesView tables, LeaderView leader, Availability availability) {
+    private SpaceWaits(TablesView tables, LeaderView leader) {
         this.tables = tables;
         this.leader = leader;
-        this.availability = availability;
+        this.availability = new Availability(tables, leader);
     }
 
     /**
      * Returns the problems, sorted by volume name. A repair that would find no space is included
      * even during its grace period.
      */
-    static List<Problem> find(TablesView tables, LeaderView leader, Availability availability) {
+    static List<Problem> find(TablesView tables, LeaderView leader) {
         if (leader.reports().values().stream().allMatch(report -> report.devices().isEmpty())) {
             return List.of();
         }
-        SpaceWaits waits = new SpaceWaits(tables, leader, availability);
+        SpaceWaits waits = new SpaceWaits(tables, leader);
         leader.reports().values().forEach(waits::addResyncs);
         List<ExtentRow> lacking = waits.lackingMirrors();
         if (!lacking.isEmpty()
@@ -73,7 +73,7 @@ public final class SpaceWaits {
 
     /** Whether the repair of a user's volume finds no space. */
     public static boolean repairWaits(TablesView tables, LeaderView leader) {
-        SpaceWaits waits = new SpaceWaits(tables, leader, new Availability(tables, leader));
+        SpaceWaits waits = new SpaceWaits(tables, leader);
         List<ExtentRow> lacking = waits.lackingMirrors();
         if (!lacking.isEmpty()) {
             waits.addRepairs(lacking, SpaceRule.of(tables, leader));

@@ -28,7 +28,7 @@ final class VolumeProblems {
 
     VolumeProblems(Health health) {
         this.health = health;
-        this.tables = health.tables();
+        this.tables = health.tables;
     }
 
     Optional<Problem> unavailable(VolumeRow volume) {

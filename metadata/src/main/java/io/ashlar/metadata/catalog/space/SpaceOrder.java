@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The one order in which the cluster gives up space (operate/space.md).
@@ -175,7 +176,7 @@ public final class SpaceOrder {
                                 tables.locations().require(mirror).device(),
                                 (_, bytes) -> bytes - reserved.remainingBytes()));
         // A copy stops up to one page above the headroom.
-        refusedCopies().stream()
+        refusedCopies()
                 .flatMap(mirror -> tables.locations().get(mirror).stream())
                 .map(LocationRow::device)
                 .distinct()
@@ -222,7 +223,7 @@ public final class SpaceOrder {
 
     /** Returns the devices with a retiring mirror whose replacement can be completed. */
     private Set<DeviceId> sourcesOfMoves(Availability availability) {
-        Set<MirrorId> stuck = new HashSet<>(refusedCopies());
+        Set<MirrorId> stuck = new HashSet<>(refusedCopies().toList());
         leader.loads()
                 .flatMap(load -> load.stalled().stream())
                 .forEach(copy -> copy.target().ifPresent(stuck::add));
@@ -245,8 +246,8 @@ public final class SpaceOrder {
                 .collect(Collectors.toSet());
     }
 
-    private List<MirrorId> refusedCopies() {
-        return leader.refusedCopies().map(SpaceDemand.RefusedCopy::mirror).toList();
+    private Stream<MirrorId> refusedCopies() {
+        return leader.refusedCopies().map(SpaceDemand.RefusedCopy::mirror);
     }
 
     /**
