@@ -16,7 +16,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
@@ -107,10 +106,6 @@ class NamingTest {
         cluster.accepted(new Command.PublishVolume("new", "node", false, false));
         cluster.refused(IN_USE, force("new", "newer"));
         cluster.accepted(new Command.UnpublishVolume("new", "", 0));
-
-        cluster.expire(1);
-        cluster.refused(ErrorCode.CONFLICT, force("new", "new"));
-        cluster.revive(1);
 
         cluster.accepted(force("new", "new"));
         assertNotEquals(db, cluster.make("db"));

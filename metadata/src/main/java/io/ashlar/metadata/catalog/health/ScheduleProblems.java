@@ -260,6 +260,6 @@ public final class ScheduleProblems {
         return overdue
                 + (job.state().succeededMillis() == 0
                         ? "the schedule has not made a backup yet"
-                        : "no runner is free to run it; start a runner, or upgrade those of an earlier release");
+                        : "no runner is free to run it; start a runner");
     }
 }

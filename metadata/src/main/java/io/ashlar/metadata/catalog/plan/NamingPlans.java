@@ -14,8 +14,6 @@ import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Labels;
-import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotLabels;
 import io.ashlar.metadata.model.SystemLabel;
@@ -61,12 +59,12 @@ final class NamingPlans {
                 && ReplicationRule.isBetweenTransfers(tables, volume.id())
                 && Views.namedSnapshots(tables, volume.id()).stream()
                         .noneMatch(row -> JobRule.owns(tables, row))) {
-            checkServersForgetNames(tables);
+
             return new Proposed(new Event.ReplicaRenamed(volume.id(), c.name(), c.newName()));
         }
         if (c.force()) {
             checkIdle(tables, volume);
-            checkServersForgetNames(tables);
+
         } else {
             checkMayKeepName(volume, c.newName());
         }
@@ -79,20 +77,6 @@ final class NamingPlans {
             throw Refusal.inUse(
                     "the old names of volume '%s' cannot be freed while %s, because a client could reconnect to another volume: wait until that ends, or rename it without --force"
                             .formatted(volume.name(), user.get()));
-        }
-    }
-
-    /**
-     * A server that is cut off may run an earlier version, which never forgets a cached name. One
-     * that has listened for NVMe does not: both features have the same level.
-     */
-    private static void checkServersForgetNames(TablesView tables) {
-        for (ServerRow server : tables.servers().rows()) {
-            if (server.state() != ServerState.ALIVE && server.nvme().isEmpty()) {
-                throw Refusal.conflict(
-                        "names cannot be freed while server '%s' is down: start or remove it, or rename without --force"
-                                .formatted(server.id()));
-            }
         }
     }
 

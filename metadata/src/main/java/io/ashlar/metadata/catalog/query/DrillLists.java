@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /**
  * Answers queries about restore drills. Due drills follow from the tables and the time alone.
- * Runners claim them, so a runner of an earlier release never gets one.
+ * Runners claim them.
  */
 public final class DrillLists {
     private static final long FIRST_RETRY_MILLIS = Duration.ofMinutes(1).toMillis();
