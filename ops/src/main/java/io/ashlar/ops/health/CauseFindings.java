@@ -47,7 +47,6 @@ final class CauseFindings {
 
     /** Returns the findings, with one for all the servers that the volume waits for. */
     List<Finding> merged() {
-        List<Finding> findings = new ArrayList<>();
         List<ServerId> awaited = new ArrayList<>();
         causes.all()
                 .forEach((cause, extents) -> {
@@ -55,22 +54,20 @@ final class CauseFindings {
                         awaited.add(server);
                     }
                 });
-        if (awaited.size() > 1) {
-            findings.add(allGone(awaited));
+        Map<Cause, Finding> findings = byCause();
+        if (awaited.size() < 2) {
+            return List.copyOf(findings.values());
         }
-        causes.all()
-                .forEach((cause, extents) -> {
-                    if (awaited.size() < 2
-                            || !(cause instanceof Cause.ServerGone(var server)
-                                    && awaited.contains(server))) {
-                        findings.add(dated(cause, extents));
-                    }
-                });
-        return findings;
+        awaited.forEach(server -> findings.remove(new Cause.ServerGone(server)));
+        return Stream.concat(Stream.of(allGone(awaited)), findings.values().stream()).toList();
     }
 
     /** One finding for several servers that are down, dated by the last failure. */
     private Finding allGone(List<ServerId> servers) {
+        Optional<Long> since =
+                servers.stream()
+                        .flatMap(server -> cluster.since(new Cause.ServerGone(server), "").stream())
+                        .max(Comparator.naturalOrder());
         return new Finding(
                         Urgency.STOPPED,
                         "I/O is blocked: the last acknowledged writes are on "
@@ -79,17 +76,7 @@ final class CauseFindings {
                                 + " network are down or frozen",
                         waits(),
                         "Restart them. If they are permanently lost, " + giveUp())
-                .since(
-                        servers.stream()
-                                .flatMap(server ->
-                                        cluster
-                                                .history()
-                                                .since(
-                                                        new Cause.ServerGone(server),
-                                                        view.volume().name(),
-                                                        cluster)
-                                                .stream())
-                                .max(Comparator.naturalOrder()));
+                .since(since);
     }
 
     /** Whether I/O is blocked, and not only because it waits for all mirrors after a power loss. */
@@ -105,8 +92,7 @@ final class CauseFindings {
     }
 
     private Finding dated(Cause cause, Extents extents) {
-        String volume = view.volume().name();
-        return finding(cause, extents).since(cluster.history().since(cause, volume, cluster));
+        return finding(cause, extents).since(cluster.since(cause, view.volume().name()));
     }
 
     private Finding finding(Cause cause, Extents extents) {

@@ -68,6 +68,11 @@ public record ClusterTables(
                 history);
     }
 
+    /** When a cause began for a volume, or for any if the name is empty; in ms since 1970. */
+    Optional<Long> since(Cause cause, String volume) {
+        return history.since(cause, volume, this);
+    }
+
     /** A copy with these problems. */
     ClusterTables with(List<Problem> all) {
         return new ClusterTables(servers, devices, usage, settings, all, reports, history);
@@ -92,25 +97,20 @@ public record ClusterTables(
     }
 
     private Optional<Problem> fullProblem(DeviceId device) {
-        return Optional.ofNullable(devices.get(device))
+        return row(device)
                 .flatMap(row -> problem(ProblemKind.DEVICE_FULL, row.server() + ":" + row.path()));
     }
 
     boolean alive(ServerId server) {
-        return Optional.ofNullable(servers.get(server))
-                .filter(row -> row.state() == ServerState.ALIVE)
-                .isPresent();
+        return row(server).filter(row -> row.state() == ServerState.ALIVE).isPresent();
     }
 
     boolean online(DeviceId device) {
-        return Optional.ofNullable(devices.get(device))
-                .filter(row -> row.state() == DeviceState.ONLINE)
-                .isPresent();
+        return row(device).filter(row -> row.state() == DeviceState.ONLINE).isPresent();
     }
 
     boolean slow(DeviceId device) {
-        return online(device)
-                && Optional.ofNullable(devices.get(device)).filter(DeviceRow::slow).isPresent();
+        return online(device) && row(device).filter(DeviceRow::slow).isPresent();
     }
 
     /** The leader's description of a server's fault, if it is impaired. */
@@ -145,7 +145,7 @@ public record ClusterTables(
 
     /** Whether the device's server has another online device at the same path. */
     boolean isReplaced(DeviceId device) {
-        return Optional.ofNullable(devices.get(device)).stream()
+        return row(device).stream()
                 .flatMap(old ->
                         devicesOf(old.server()).stream()
                                 .filter(other -> other.path().equals(old.path())))
@@ -158,17 +158,15 @@ public record ClusterTables(
     }
 
     boolean inMaintenance(ServerId server) {
-        return Optional.ofNullable(servers.get(server))
-                .filter(ServerRow::inMaintenance)
-                .isPresent();
+        return row(server).filter(ServerRow::inMaintenance).isPresent();
     }
 
     boolean draining(ServerId server) {
-        return Optional.ofNullable(servers.get(server)).filter(ServerRow::draining).isPresent();
+        return row(server).filter(ServerRow::draining).isPresent();
     }
 
     boolean draining(DeviceId device) {
-        return Optional.ofNullable(devices.get(device)).filter(DeviceRow::draining).isPresent();
+        return row(device).filter(DeviceRow::draining).isPresent();
     }
 
     /** The devices of a server, in table order. */
@@ -177,8 +175,14 @@ public record ClusterTables(
     }
 
     String path(DeviceId device) {
-        return Optional.ofNullable(devices.get(device))
-                .map(DeviceRow::path)
-                .orElse(device.toString());
+        return row(device).map(DeviceRow::path).orElse(device.toString());
+    }
+
+    private Optional<ServerRow> row(ServerId server) {
+        return Optional.ofNullable(servers.get(server));
+    }
+
+    private Optional<DeviceRow> row(DeviceId device) {
+        return Optional.ofNullable(devices.get(device));
     }
 }

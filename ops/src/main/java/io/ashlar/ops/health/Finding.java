@@ -39,6 +39,11 @@ public record Finding(
         return new Finding(urgency, what, why, doing, todo, millis, remedies);
     }
 
+    /** A copy with another cause and its remedy, and without a start time. */
+    Finding because(String cause, Advice remedy) {
+        return new Finding(urgency, what, cause, doing, remedy);
+    }
+
     Advice advice() {
         return new Advice(todo, remedies);
     }

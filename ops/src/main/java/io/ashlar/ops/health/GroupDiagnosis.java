@@ -34,33 +34,32 @@ public final class GroupDiagnosis {
             String[] name = member.split("@", 2);
             states.stream()
                     .filter(peer -> peer.address().toString().equals(name[name.length - 1]))
-                    .filter(peer -> !participates(peer))
+                    .filter(peer -> !PARTICIPATING.contains(peer.role()))
                     .forEach(peer -> down.put(name[0], peer));
         }
         int spare = members.size() - down.size() - (members.size() / 2 + 1);
+        if (down.isEmpty()) {
+            return Optional.empty();
+        }
         List<Finding> findings = new ArrayList<>();
-        down.forEach((name, peer) ->
-                findings.add(
-                        new Finding(
-                                spare <= 0 ? Urgency.AT_RISK : Urgency.DEGRADED,
-                                "%s at %s is not participating in the group"
-                                        .formatted(name, peer.address()),
-                                "it " + says(peer),
-                                "The other metadata peers continue without it.",
-                                remedy(peer))));
-        return findings.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        Explanation.of(
-                                "metadata group",
-                                findings,
-                                spare <= 0
-                                        ? "If one more metadata peer fails, the group loses its"
-                                                + " quorum: no changes and no failovers. Healthy"
-                                                + " volumes would keep serving I/O."
-                                        : "The group tolerates the failure of "
-                                                + Count.of(spare, "more peer")
-                                                + "."));
+        Urgency urgency = spare <= 0 ? Urgency.AT_RISK : Urgency.DEGRADED;
+        down.forEach((name, peer) -> findings.add(absent(urgency, name, peer)));
+        String outlook =
+                spare <= 0
+                        ? "If one more metadata peer fails, the group loses its quorum: no changes and no failovers. Healthy volumes would keep serving I/O."
+                        : "The group tolerates the failure of "
+                                + Count.of(spare, "more peer")
+                                + ".";
+        return Optional.of(Explanation.of("metadata group", findings, outlook));
+    }
+
+    private static Finding absent(Urgency urgency, String name, PeerState peer) {
+        return new Finding(
+                urgency,
+                "%s at %s is not participating in the group".formatted(name, peer.address()),
+                "it " + says(peer),
+                "The other metadata peers continue without it.",
+                remedy(peer));
     }
 
     /**
@@ -74,26 +73,22 @@ public final class GroupDiagnosis {
                                 peer.role() == PeerState.Role.UNREACHABLE
                                         || peer.role() == PeerState.Role.NEW)
                         .count();
-        if (2 * down < states.size() || states.isEmpty()) {
-            return Explanation.of(
-                    "metadata group",
-                    List.of(
-                            new Finding(
-                                    Urgency.UNKNOWN,
-                                    "the metadata group has not answered, so the state of the cluster is unknown",
-                                    failure,
-                                    "Volumes with healthy mirrors keep serving I/O.",
-                                    "Try again. If this lasts, check the load, the network and the certificates of this machine and of the metadata peers, and start any peer that is down.")));
-        }
-        return Explanation.of(
-                "metadata group",
-                List.of(
-                        new Finding(
+        String doing = "Volumes with healthy mirrors keep serving I/O.";
+        Finding finding =
+                2 * down < states.size() || states.isEmpty()
+                        ? new Finding(
+                                Urgency.UNKNOWN,
+                                "the metadata group has not answered, so the state of the cluster is unknown",
+                                failure,
+                                doing,
+                                "Try again. If this lasts, check the load, the network and the certificates of this machine and of the metadata peers, and start any peer that is down.")
+                        : new Finding(
                                 Urgency.STOPPED,
                                 "metadata changes and failovers are not possible",
                                 failure,
-                                "Volumes with healthy mirrors keep serving I/O.",
-                                "Start the metadata peers that are down: the group needs a majority. If a majority is permanently lost, see 'ashlar metadata override --help'.")));
+                                doing,
+                                "Start the metadata peers that are down: the group needs a majority. If a majority is permanently lost, see 'ashlar metadata override --help'.");
+        return Explanation.of("metadata group", List.of(finding));
     }
 
     private static String says(PeerState peer) {
@@ -114,9 +109,5 @@ public final class GroupDiagnosis {
                     "Give it and this machine valid certificates from the same certificate authority.";
             case NEW, LEADER, FOLLOWER, BUSY -> "";
         };
-    }
-
-    private static boolean participates(PeerState peer) {
-        return PARTICIPATING.contains(peer.role());
     }
 }

@@ -59,14 +59,14 @@ public final class ServerDiagnosis {
         for (DeviceRow device : cluster.devicesOf(server)) {
             Cause failure = new Cause.DeviceFailed(server, device.id());
             if (!cluster.online(device.id()) && !reported.contains(failure)) {
-                findings.add(diagnosis.failed(device).since(diagnosis.since(failure)));
+                findings.add(diagnosis.failed(device).since(cluster.since(failure, "")));
             }
             if (cluster.alive(server) && cluster.full(device.id())) {
                 findings.add(full(server, device.id(), cluster));
             }
             if (cluster.alive(server) && cluster.slow(device.id())) {
                 Cause slow = new Cause.DeviceSlow(server, device.id());
-                findings.add(slow(server, device.id(), cluster).since(diagnosis.since(slow)));
+                findings.add(slow(server, device.id(), cluster).since(cluster.since(slow, "")));
             }
         }
         findings.addAll(ProblemFindings.ofServer(cluster.problems(), server));
@@ -120,15 +120,11 @@ public final class ServerDiagnosis {
                             ? downForMaintenance(
                                     server, Urgency.NOTICE, "it is down for maintenance")
                             : withKnownCause(gone(mirrors), server, cluster);
-            return Optional.of(down.since(since(new Cause.ServerGone(server))));
+            return Optional.of(down.since(cluster.since(new Cause.ServerGone(server), "")));
         }
         return cluster.draining(server)
-                ? Optional.of(drained(mirrors).since(since(new Cause.Leaving(server))))
+                ? Optional.of(drained(mirrors).since(cluster.since(new Cause.Leaving(server), "")))
                 : Optional.empty();
-    }
-
-    private Optional<Long> since(Cause cause) {
-        return cluster.history().since(cause, "", cluster);
     }
 
     private Finding gone(long mirrors) {
@@ -158,23 +154,10 @@ public final class ServerDiagnosis {
      * is down.
      */
     static Finding withKnownCause(Finding down, ServerId server, ClusterTables cluster) {
+        Advice replace = Advice.of("Replace the certificate first. %s", down.advice());
         return cluster.problem(ProblemKind.CERTIFICATE_EXPIRED, server.name())
-                .map(problem ->
-                        new Finding(
-                                down.urgency(),
-                                down.what(),
-                                problem.message(),
-                                down.doing(),
-                                Advice.of("Replace the certificate first. %s", down.advice())))
-                .or(() ->
-                        cluster.impairment(server)
-                                .map(cause ->
-                                        new Finding(
-                                                down.urgency(),
-                                                down.what(),
-                                                cause,
-                                                down.doing(),
-                                                "")))
+                .map(problem -> down.because(problem.message(), replace))
+                .or(() -> cluster.impairment(server).map(cause -> down.because(cause, Advice.NONE)))
                 .orElse(down);
     }
 

@@ -8,6 +8,7 @@ import io.ashlar.metadata.model.SlowDeviceLimits;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeView;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,21 +67,9 @@ final class VolumeCauses {
     }
 
     /** The number of extents that a cause affects, and the highest urgency among them. */
-    static final class Extents {
-        private int count;
-        private Urgency worst = Urgency.HEALTHY;
-
-        int count() {
-            return count;
-        }
-
-        Urgency worst() {
-            return worst;
-        }
-
-        private void add(Urgency urgency) {
-            count++;
-            worst = urgency.compareTo(worst) < 0 ? urgency : worst;
+    record Extents(int count, Urgency worst) {
+        Extents plus(Extents other) {
+            return new Extents(count + other.count, Collections.min(List.of(worst, other.worst)));
         }
     }
 
@@ -185,7 +174,7 @@ final class VolumeCauses {
     }
 
     private void addCause(Cause cause, Urgency urgency) {
-        causes.computeIfAbsent(cause, _ -> new Extents()).add(urgency);
+        causes.merge(cause, new Extents(1, urgency), Extents::plus);
     }
 
     private Optional<Cause> cause(ExtentRow extent, MirrorId mirror, int usable) {

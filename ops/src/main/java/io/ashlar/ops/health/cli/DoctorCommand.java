@@ -5,7 +5,6 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query.ShowStatus;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
@@ -44,13 +43,6 @@ import picocli.CommandLine.ExitCode;
 public final class DoctorCommand implements Callable<Integer> {
 
     private static final int TIMEOUT_MILLIS = 2_000;
-
-    private record State(Answer.Status status, Answer.Servers servers) {
-        static State ask(MetadataClient metadata) {
-            return new State(
-                    metadata.ask(new ShowStatus(), Answer.Status.class), metadata.serverDetails());
-        }
-    }
 
     private final Session session;
     private final List<String> checked = new ArrayList<>();
@@ -97,7 +89,10 @@ public final class DoctorCommand implements Callable<Integer> {
         checked.add("metadata peers");
         PeerSurvey survey = session.survey();
         try {
-            check(State.ask(session), survey);
+            check(
+                    session.ask(new ShowStatus(), Answer.Status.class),
+                    session.serverDetails(),
+                    survey);
         } catch (StorageException e) {
             if (e.code() != ErrorCode.UNAVAILABLE) {
                 throw e;
@@ -106,7 +101,7 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
-    private void check(State state, PeerSurvey survey) {
+    private void check(Answer.Status status, Answer.Servers servers, PeerSurvey survey) {
         var _ =
                 survey.over()
                         .completeOnTimeout(false, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
@@ -114,12 +109,11 @@ public final class DoctorCommand implements Callable<Integer> {
         List<PeerState> peers = survey.peers();
         versions =
                 ClusterVersions.of(
-                        PeerVersions.ask(
-                                new GroupProbe.Direct(session, survey), peers, state.status()),
-                        state.servers());
+                        PeerVersions.ask(new GroupProbe.Direct(session, survey), peers, status),
+                        servers);
         checked.add("servers' disks, ports and versions");
 
-        warnings.addAll(AccessCheck.of(state.servers(), session.tlsDirectory().isPresent()));
+        warnings.addAll(AccessCheck.of(servers, session.tlsDirectory().isPresent()));
         List<Warning> down =
                 peers.stream()
                         .filter(peer -> !peer.isReachable() && peer.role() != PeerState.Role.BUSY)
@@ -127,11 +121,11 @@ public final class DoctorCommand implements Callable<Integer> {
                         .toList();
         // A peer's own answer says more than the leader knows of it.
         List<Problem> known =
-                state.status().problems().stream()
+                status.problems().stream()
                         .filter(problem -> down.isEmpty() || !problem.is(ProblemKind.PEER_DOWN))
                         .toList();
         checked.add("volumes");
-        problems.addAll(ClusterCheck.of(state.servers(), known, versions, DoctorCommand::listens));
+        problems.addAll(ClusterCheck.of(servers, known, versions, DoctorCommand::listens));
         problems.addAll(down);
     }
 

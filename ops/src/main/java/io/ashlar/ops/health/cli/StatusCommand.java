@@ -34,37 +34,6 @@ public final class StatusCommand implements Runnable {
      */
     private static final Duration PEER_TIMEOUT = Duration.ofMillis(1_200);
 
-    private record State(
-            Answer.Status status,
-            OutagesReport outages,
-            Answer.Servers servers,
-            ClusterVersion version,
-            Optional<Answer.Balance> balance,
-            Optional<ReplicationReport.Summary> replication) {
-        static State ask(MetadataClient metadata) {
-            Answer.Status status = metadata.ask(new ShowStatus(), Answer.Status.class);
-            return new State(
-                    status,
-                    OutagesReport.ask(metadata, status),
-                    metadata.serverDetails(),
-                    version(metadata),
-                    BalanceSummary.ask(metadata),
-                    ReplicationReport.Summary.of(new ReplicationGroups(metadata).all()));
-        }
-
-        private static ClusterVersion version(MetadataClient metadata) {
-            try {
-                return metadata.ask(new ShowFeatureLevel(), Answer.Abilities.class)
-                        .clusterVersion();
-            } catch (StorageException e) {
-                if (e.code() != ErrorCode.DENIED) {
-                    throw e;
-                }
-                return ClusterVersion.V0_3_0; // whose API does not relay the query
-            }
-        }
-    }
-
     private final Session session;
 
     public StatusCommand(Session session) {
@@ -74,21 +43,30 @@ public final class StatusCommand implements Runnable {
     @Override
     public void run() {
         GroupProbe probe = GroupProbe.start(session);
-        State state = State.ask(session);
-        Answer.Status status = state.status();
+        Answer.Status status = session.ask(new ShowStatus(), Answer.Status.class);
+        OutagesReport outages = OutagesReport.ask(session, status);
+        Answer.Servers servers = session.serverDetails();
+        ClusterVersion version = version(session);
+        Optional<Answer.Balance> balance = BalanceSummary.ask(session);
+        var replication = ReplicationReport.Summary.of(new ReplicationGroups(session).all());
         List<PeerState> peers = probe.peers(PEER_TIMEOUT);
         StatusReport report =
                 StatusReport.of(
-                        status,
-                        peers.stream().map(peer -> report(peer, status)).toList(),
-                        state.balance());
-        session.print(
-                new VersionedStatusReport(
-                        report,
-                        state.outages(),
-                        ClusterVersions.of(PeerVersions.ask(probe, peers, status), state.servers()),
-                        state.version(),
-                        state.replication()));
+                        status, peers.stream().map(peer -> report(peer, status)).toList(), balance);
+        ClusterVersions running =
+                ClusterVersions.of(PeerVersions.ask(probe, peers, status), servers);
+        session.print(new VersionedStatusReport(report, outages, running, version, replication));
+    }
+
+    private static ClusterVersion version(MetadataClient metadata) {
+        try {
+            return metadata.ask(new ShowFeatureLevel(), Answer.Abilities.class).clusterVersion();
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.DENIED) {
+                throw e;
+            }
+            return ClusterVersion.V0_3_0; // whose API does not relay the query
+        }
     }
 
     private static PeerReport report(PeerState peer, Answer.Status status) {

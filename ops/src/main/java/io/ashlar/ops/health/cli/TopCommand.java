@@ -1,7 +1,5 @@
 package io.ashlar.ops.health.cli;
 
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.ops.cli.session.OutputFormat;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.health.TopReport;
@@ -38,11 +36,6 @@ public final class TopCommand implements Runnable {
     @Override
     public void run() {
 
-        session.print(!once, () -> report(session));
-    }
-
-    private static TopReport report(MetadataClient metadata) {
-        Answer.Servers servers = metadata.serverDetails();
-        return TopReport.of(servers.reports().values());
+        session.print(!once, () -> TopReport.of(session.serverDetails().reports().values()));
     }
 }
