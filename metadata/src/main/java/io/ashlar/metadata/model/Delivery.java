@@ -15,6 +15,9 @@ public record Delivery(List<Announced> announced, String failure, long testsDone
     /** The most problems that a receiver is told of at a time. */
     public static final int MAX_ANNOUNCED = 256;
 
+    /** Begins the failure of a partial delivery. Rows store it, so it must not change. */
+    private static final String PARTIAL = "not delivered to ";
+
     public static final Delivery NONE = new Delivery(List.of(), "", 0);
 
     /** Identifies a problem, whose message may change while it lasts. */
@@ -28,5 +31,15 @@ public record Delivery(List<Announced> announced, String failure, long testsDone
     /** Copies the list. */
     public Delivery {
         announced = List.copyOf(announced);
+    }
+
+    /** Returns the failure to store for a message that has reached all but these recipients. */
+    public static String partialFailure(String recipients) {
+        return PARTIAL + recipients;
+    }
+
+    /** Whether the last message has reached no recipient. */
+    public boolean undelivered() {
+        return !failure.isEmpty() && !failure.startsWith(PARTIAL);
     }
 }

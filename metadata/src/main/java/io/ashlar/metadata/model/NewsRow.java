@@ -29,4 +29,10 @@ public record NewsRow(
     public long bytes() {
         return 64L + volume.length() + server.length() + other.length() + text.length();
     }
+
+    /** Returns the text without the names of those who have taken the space of a device. */
+    public String textWithoutSpaceUsers() {
+        int users = text.indexOf(SPACE_USERS);
+        return users < 0 ? text : text.substring(0, users);
+    }
 }

@@ -75,4 +75,19 @@ public record OperationRow(
     public OperationRow asCancelling() {
         return updated(state, progress, result, Optional.of(ErrorCode.CONFLICT), updatedAtMillis);
     }
+
+    /** Whether it waits for its turn. */
+    public boolean queued() {
+        return state == State.RUNNING && result.equals(QUEUED);
+    }
+
+    /** Whether it is stopping, or has stopped, because it was cancelled. */
+    public boolean cancelled() {
+        return cancelling() || result.startsWith(CANCELLED);
+    }
+
+    /** Returns the result to store for a cancelled operation that has failed with this message. */
+    public static String cancelledResult(String message) {
+        return message.startsWith(CANCELLED) ? message : CANCELLED + ": " + message;
+    }
 }

@@ -32,7 +32,7 @@ public record ApiJobsReport(List<Row> jobs) implements Report {
                     interrupted ? "interrupted" : row.state().name().toLowerCase(Locale.ROOT),
                     Optional.of(phaseOf(row))
                             .filter(_ -> row.state() == OperationRow.State.RUNNING && !interrupted),
-                    row.cancelling() || row.result().startsWith(OperationRow.CANCELLED),
+                    row.cancelled(),
                     row.progress());
         }
 
@@ -40,7 +40,7 @@ public record ApiJobsReport(List<Row> jobs) implements Report {
             if (row.cancelling()) {
                 return "cancelling";
             }
-            return row.result().equals(OperationRow.QUEUED) ? "queued" : "working";
+            return row.queued() ? "queued" : "working";
         }
     }
 

@@ -240,11 +240,10 @@ public final class RunningJob extends Task<OperationRow, JobResult>
 
     void fail(StorageException cause) {
         String message = String.valueOf(cause.getMessage());
-        String prefix =
-                isCancelled() && !message.startsWith(OperationRow.CANCELLED)
-                        ? OperationRow.CANCELLED + ": "
-                        : "";
-        String text = shown(prefix + message, MAX_ERROR_LENGTH);
+        String text =
+                shown(
+                        isCancelled() ? OperationRow.cancelledResult(message) : message,
+                        MAX_ERROR_LENGTH);
         Answers.retryWhileUnavailable(() ->
                 update(
                         OperationRow.State.FAILED,

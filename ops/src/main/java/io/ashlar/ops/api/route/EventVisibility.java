@@ -22,8 +22,7 @@ public final class EventVisibility {
         if (!row.volume().startsWith(token.prefix())) {
             return Optional.empty();
         }
-        int users = row.text().indexOf(NewsRow.SPACE_USERS);
-        return byKind(users < 0 ? row : withText(row, row.text().substring(0, users)), token);
+        return byKind(withText(row, row.textWithoutSpaceUsers()), token);
     }
 
     private static Optional<NewsRow> byKind(NewsRow row, TokenRow token) {

@@ -72,11 +72,8 @@ final class MailSender implements Sender {
                     && !addresses(partial.getValidSentAddresses()).isEmpty()) {
                 List<Address> refused = new ArrayList<>(to);
                 refused.removeAll(addresses(partial.getValidSentAddresses()));
-                throw new IOException(
-                        PARTIAL
-                                + refused
-                                + ": "
-                                + Reason.of(Objects.requireNonNullElse(e.getCause(), e)));
+                throw new PartialDelivery(
+                        refused, Reason.of(Objects.requireNonNullElse(e.getCause(), e)));
             }
             throw new IOException(
                     e.getMessage() + (e.getCause() == null ? "" : ": " + Reason.of(e.getCause())));

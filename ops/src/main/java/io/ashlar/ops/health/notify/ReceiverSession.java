@@ -96,8 +96,7 @@ final class ReceiverSession {
                             due.announced().isEmpty() && situation.problems().isEmpty()),
                     new Delivery(due.announced(), "", row.testsRequested()),
                     now);
-        } else if (!delivery.failure().isEmpty()
-                && !delivery.failure().startsWith(Sender.PARTIAL)) {
+        } else if (delivery.undelivered()) {
             start(Message.reachableAgain(cluster, delivery.failure()), unchanged, now);
         }
     }
@@ -166,7 +165,9 @@ final class ReceiverSession {
         }
         inFlight = Optional.empty();
         // A repetition would reach only those recipients that have the message.
-        boolean partial = failure.startsWith(Sender.PARTIAL);
+        boolean partial =
+                sent.result.state() == Future.State.FAILED
+                        && sent.result.exceptionNow() instanceof Sender.PartialDelivery;
         delivery =
                 new Delivery(
                         (partial ? sent.onSuccess : delivery).announced(),

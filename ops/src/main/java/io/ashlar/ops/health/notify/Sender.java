@@ -5,6 +5,7 @@ import io.ashlar.common.config.TrustedAuthorities;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.Delivery;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
@@ -20,8 +21,14 @@ interface Sender {
     /** The timeout of a delivery. A sender applies it to each step, and its caller to the whole. */
     Duration TIMEOUT = Duration.ofSeconds(20);
 
-    /** Begins the message of a failure after which the other recipients have the message. */
-    String PARTIAL = "not delivered to ";
+    /** A failure after which the other recipients have the message. */
+    final class PartialDelivery extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        PartialDelivery(List<?> refused, String reason) {
+            super(Delivery.partialFailure(refused + ": " + reason));
+        }
+    }
 
     /**
      * Delivers a message.

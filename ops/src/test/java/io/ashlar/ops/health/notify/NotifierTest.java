@@ -107,7 +107,7 @@ final class NotifierTest {
                 .computeIfAbsent(name, _ -> new ArrayList<>())
                 .add(message.title().replace("[Ashlar] ", ""));
         return mailboxClosed
-                ? CompletableFuture.failedFuture(new IOException(Sender.PARTIAL + "[ops]"))
+                ? CompletableFuture.failedFuture(new Sender.PartialDelivery(List.of("ops"), "550"))
                 : CompletableFuture.completedFuture(message);
     }
 

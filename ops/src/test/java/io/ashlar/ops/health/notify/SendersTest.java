@@ -202,7 +202,7 @@ final class SendersTest {
                                     .getMessage());
             assertTrue(received.get().contains("Subject:"));
             assertTrue(
-                    failure.startsWith(Sender.PARTIAL + "[ops@example.com]: 550 no such user"),
+                    failure.startsWith("not delivered to [ops@example.com]: 550 no such user"),
                     failure);
         }
     }
