@@ -10,16 +10,20 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.apply.Applier;
 import io.ashlar.metadata.catalog.periodic.UpgradeFinalizer;
 import io.ashlar.metadata.catalog.plan.Planner;
+import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.ClusterVersion;
+import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.table.MemoryTables;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -94,6 +98,22 @@ class ClusterVersionTest extends CatalogFixture {
 
         assertEquals(ClusterVersion.V0_4_0, version());
         done(Cluster.NO_UNDELETE);
+    }
+
+    @Test
+    void deletionSettingsThatAreInEffectNeedNoFinalization() {
+        DeletionSettings off = DeletionSettings.of(Optional.empty(), false);
+        // Release 0.3.0 stored this row when only the undelete period was turned off.
+        Applier.apply(
+                tables, new Event.DeletionConfigured(DeletionSettings.of(Optional.empty(), true)));
+        assertEquals(off, DeletionRule.settings(tables));
+
+        done(new Command.ConfigureDeletion(off));
+        assertEquals(ClusterVersion.V0_3_0, version());
+        refused(
+                ErrorCode.WRONG_VERSION,
+                "ashlar cluster finalize",
+                new Command.ConfigureDeletion(DeletionSettings.of(Optional.empty(), true)));
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.ashlar.metadata.catalog.rules.SourceRule;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.SourceRow;
@@ -52,9 +53,15 @@ final class DeletionPlans {
         // Safe values need not be explicit, so that they can be set during an upgrade.
         boolean forSpace = c.settings().deleteSnapshotsForSpace();
         DeletionSettings row = new DeletionSettings(period, forSpace, period.isEmpty() || forSpace);
-        return tables.table(Schema.DELETION_SETTINGS)
+        boolean stored =
+                tables.table(Schema.DELETION_SETTINGS)
                         .get(DeletionSettings.KEY)
-                        .equals(Optional.of(row))
+                        .equals(Optional.of(row));
+        // Values that are in effect are still stored where possible, so that they stay in effect.
+        boolean storable = !row.explicit() || tables.version().isAtLeast(ClusterVersion.V0_4_0);
+        boolean inEffect =
+                DeletionRule.settings(tables).equals(DeletionSettings.of(period, forSpace));
+        return stored || (inEffect && !storable)
                 ? Plan.DONE
                 : new Proposed(new Event.DeletionConfigured(row));
     }
