@@ -12,14 +12,13 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.apply.Applier;
 import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.catalog.apply.Renumbering;
-import io.ashlar.metadata.catalog.history.DrillClusterEvents;
+import io.ashlar.metadata.catalog.history.ClusterEvents;
 import io.ashlar.metadata.catalog.history.JobClusterEvents;
 import io.ashlar.metadata.catalog.history.MoveClusterEvents;
 import io.ashlar.metadata.catalog.history.OlderClusterEvents;
 import io.ashlar.metadata.catalog.history.ReplicationClusterEvents;
 import io.ashlar.metadata.catalog.history.RewriteClusterEvents;
 import io.ashlar.metadata.catalog.history.SelectorClusterEvents;
-import io.ashlar.metadata.catalog.history.TokenClusterEvents;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
@@ -205,7 +204,7 @@ public final class Chronicle {
             case Event.RunnerRemoved e -> runnerRemoved(e);
 
             case Event.DrillEnded e ->
-                    DrillClusterEvents.watch(tables, DrillRule.running(tables, e.run()));
+                    JobClusterEvents.watchDrill(tables, DrillRule.running(tables, e.run()));
             case Event.LeaseGranted e -> granted(e);
             case Event.MembersChanged e -> members(e);
             case Event.MirrorsRolledBack e -> rolledBack(e);
@@ -264,7 +263,7 @@ public final class Chronicle {
                             NewsKind.TOKEN_REVOKED,
                             0,
                             tables.tokens().get(e.token()).map(TokenRow::name).orElse(""));
-            case Event.Delegated e -> TokenClusterEvents.delegated(tables, e, watch(e.change()));
+            case Event.Delegated e -> ClusterEvents.delegated(tables, e, watch(e.change()));
             case Event.Conditional e -> watch(e.change());
             case Event.RewriteUpdated e -> RewriteClusterEvents.updated(tables, e);
             case Event.RewriteEnded e -> RewriteClusterEvents.ended(tables, e);
@@ -366,7 +365,7 @@ public final class Chronicle {
                         .map(runner -> JobClusterEvents.watch(tables, runner.job()))
                         .orElse(NOTHING);
         Supplier<List<NewsRow>> drill =
-                DrillClusterEvents.watch(tables, DrillRule.ofRunner(tables, e.runner()));
+                JobClusterEvents.watchDrill(tables, DrillRule.ofRunner(tables, e.runner()));
         return () -> Stream.concat(backup.get().stream(), drill.get().stream()).toList();
     }
 

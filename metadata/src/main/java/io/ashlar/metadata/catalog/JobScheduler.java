@@ -3,9 +3,9 @@ package io.ashlar.metadata.catalog;
 import io.ashlar.common.time.Timeouts;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.rules.CalendarRule;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
+import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.RunnerRow;
@@ -161,7 +161,7 @@ public final class JobScheduler {
             return true;
         }
         if (state.failures() == 0) {
-            return CalendarRule.of(tables, job.id())
+            return VolumeSchedules.calendar(tables, job.id())
                     .due(job.recurrence(), state.startedMillis(), now);
         }
         Retry retry = retries.get(job.id());

@@ -15,7 +15,6 @@ import io.ashlar.metadata.catalog.health.ReplicationHealth;
 import io.ashlar.metadata.catalog.health.ScheduleProblems;
 import io.ashlar.metadata.catalog.history.OlderClusterEvents;
 import io.ashlar.metadata.catalog.query.CoordinatorWork;
-import io.ashlar.metadata.catalog.query.DeletedVolumeLists;
 import io.ashlar.metadata.catalog.query.DrillLists;
 import io.ashlar.metadata.catalog.query.JobLists;
 import io.ashlar.metadata.catalog.query.LargestUsers;
@@ -26,11 +25,9 @@ import io.ashlar.metadata.catalog.query.ReplicatedSettings;
 import io.ashlar.metadata.catalog.query.SelectorLists;
 import io.ashlar.metadata.catalog.query.ServerSpace;
 import io.ashlar.metadata.catalog.query.SnapshotLists;
-import io.ashlar.metadata.catalog.query.SnapshotSearch;
 import io.ashlar.metadata.catalog.query.SubsystemLists;
 import io.ashlar.metadata.catalog.query.UsageLists;
 import io.ashlar.metadata.catalog.query.VolumeLists;
-import io.ashlar.metadata.catalog.rules.CalendarRule;
 import io.ashlar.metadata.catalog.rules.ClientLists;
 import io.ashlar.metadata.catalog.rules.CopyBudgetRule;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
@@ -116,7 +113,7 @@ public final class Reader {
                     new Answer.Snapshots(
                             Views.snapshot(tables, q.volume(), q.snapshot()).stream().toList());
             case Query.ShowDeletion() -> new Answer.Deletion(DeletionRule.settings(tables));
-            case Query.ListDeletedVolumes q -> DeletedVolumeLists.answer(tables, q);
+            case Query.ListDeletedVolumes q -> VolumeLists.answer(tables, q);
             case Query.ListSnapshots q -> SnapshotLists.answer(tables, q);
             case Query.ShowCompression q -> SettingsRule.answer(tables, q);
             case Query.ListReplications q ->
@@ -130,7 +127,7 @@ public final class Reader {
                     new Answer.Identity(IdentityRule.adopted(tables, q.volume()));
             case Query.CompareSettings q -> ReplicatedSettings.answer(tables, q);
             case Query.ListRemotes _ -> ReplicationRule.remotes(tables);
-            case Query.FindSnapshots q -> SnapshotSearch.answer(tables, q);
+            case Query.FindSnapshots q -> SnapshotLists.find(tables, q);
             case Query.ListPublished q -> SubsystemLists.answer(tables, q);
             case Query.ListHostPaths q -> new HostHealth(tables, group.view()).of(q);
             case Query.ShowServerPaths q -> new HostHealth(tables, group.view()).of(q);
@@ -148,7 +145,7 @@ public final class Reader {
             case Query.ListScheduleProblems q -> ScheduleProblems.answer(tables, group.view(), q);
             case Query.ShowBalance q -> BalanceStatus.answer(tables, group.view(), q);
             case Query.ListJobs q -> JobLists.answer(tables, group.view(), q);
-            case Query.ListCalendars q -> CalendarRule.answer(tables, q);
+            case Query.ListCalendars q -> VolumeSchedules.answer(tables, q);
             case Query.ListStores _ -> StoreRule.list(tables);
             case Query.ListSources q -> SourceRule.list(tables, q);
             case Query.ListReceivers() -> ReceiverRule.list(tables);

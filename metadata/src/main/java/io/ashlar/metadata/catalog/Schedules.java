@@ -3,11 +3,11 @@ package io.ashlar.metadata.catalog;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.rules.CalendarRule;
 import io.ashlar.metadata.catalog.rules.HoldRule;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.TablesView;
@@ -105,7 +105,7 @@ public final class Schedules {
                     settled.put(schedule.id(), schedule);
                 }
             }
-            if (CalendarRule.of(tables, schedule.id())
+            if (VolumeSchedules.calendar(tables, schedule.id())
                     .due(schedule.recurrence(), schedule.lastMillis(), now)) {
                 runs.add(schedule);
             }
@@ -133,7 +133,8 @@ public final class Schedules {
             if (room > 0) {
                 room -= schedule.volumes().size();
                 long moment =
-                        CalendarRule.of(tables, schedule.id()).latest(schedule.recurrence(), now);
+                        VolumeSchedules.calendar(tables, schedule.id())
+                                .latest(schedule.recurrence(), now);
                 due.add(new Command.FireSchedule(schedule.id(), moment, now));
                 proposedIn.put(schedule.id(), polls);
             }

@@ -46,7 +46,7 @@ public final class Applier {
             case Event.ReplicationChanged e -> ReplicationChanges.changed(tables, e);
             case Event.PointsDropped e -> ReplicationChanges.changed(tables, e.change());
             case Event.ReplicationDeleted e -> ReplicationChanges.deleted(tables, e);
-            case Event.HostKeyChanged e -> HostKeyChanges.changed(tables, e);
+            case Event.HostKeyChanged e -> MachineChanges.hostKeyChanged(tables, e);
             case Event.IdentityAdopted e -> IdentityChanges.adopted(tables, e);
             case Event.ReplicationRevised e -> ReplicationChanges.revised(tables, e);
             case Event.PeerSettingsRecorded e -> ReplicationChanges.peerSettings(tables, e);
@@ -60,8 +60,8 @@ public final class Applier {
             case Event.VolumeSoftDeleted e -> DeletionChanges.softDeleted(tables, e);
             case Event.VolumeUndeleted e -> DeletionChanges.undeleted(tables, e);
             case Event.VolumePurged e -> DeletionChanges.purged(tables, e);
-            case Event.VolumeSettingsChanged e -> SettingsChanges.changed(tables, e);
-            case Event.CreatedWithSettings e -> SettingsChanges.created(tables, e);
+            case Event.VolumeSettingsChanged e -> VolumeChanges.settingsChanged(tables, e);
+            case Event.CreatedWithSettings e -> VolumeChanges.createdWithSettings(tables, e);
             case Event.CreatedFromSource e ->
                     SourceChanges.created(tables, e.row(), checked(tables, e.creation()));
             case Event.SourceChanged e -> SourceChanges.changed(tables, e);
@@ -142,7 +142,7 @@ public final class Applier {
             case Event.MachinesChanged e -> MachineChanges.changed(tables, e);
             case Event.JoinTokensChanged e -> MachineChanges.tokensChanged(tables, e);
             case Event.RequestsExpired e -> VolumeChanges.requestsExpired(tables, e);
-            case Event.CertificatesReported e -> CertificateChanges.reported(tables, e);
+            case Event.CertificatesReported e -> MachineChanges.certificatesReported(tables, e);
             case Event.SettingsChanged e ->
                     put(tables, tables.cluster().withSettings(e.settings()));
         };

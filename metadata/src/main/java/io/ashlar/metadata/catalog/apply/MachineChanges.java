@@ -3,13 +3,17 @@ package io.ashlar.metadata.catalog.apply;
 import io.ashlar.metadata.catalog.rules.HostKeyRule;
 import io.ashlar.metadata.catalog.rules.MachineRule;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.CertificateRow;
 import io.ashlar.metadata.model.JoinTokenRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Table;
 import io.ashlar.metadata.table.Tables;
 import java.util.Optional;
 
-/** Applies the changes of machines and join tokens. */
+/**
+ * Applies the changes of machines and their credentials: join tokens, certificates and the keys of
+ * NVMe hosts.
+ */
 final class MachineChanges {
     private MachineChanges() {}
 
@@ -35,6 +39,25 @@ final class MachineChanges {
         }
         e.removed().forEach(row -> tokens.remove(row.hash()));
         e.added().ifPresent(row -> tokens.put(row.hash(), row));
+        return Outcome.DONE;
+    }
+
+    static Outcome certificatesReported(Tables tables, Event.CertificatesReported e) {
+        Table<String, CertificateRow> rows = tables.table(Schema.CERTIFICATES);
+        e.obsolete().forEach(daemon -> rows.remove(daemon.key()));
+        if (e.row().certificates().isEmpty()) {
+            rows.remove(e.row().daemon().key());
+        } else {
+            rows.put(e.row().daemon().key(), e.row());
+        }
+        return Outcome.DONE;
+    }
+
+    static Outcome hostKeyChanged(Tables tables, Event.HostKeyChanged e) {
+        if (!HostKeyRule.find(tables, e.host()).equals(e.expected())) {
+            return new Outcome.Stale("the key of " + e.host() + " has changed meanwhile");
+        }
+        HostKeyRule.set(tables, e.host(), e.next());
         return Outcome.DONE;
     }
 }

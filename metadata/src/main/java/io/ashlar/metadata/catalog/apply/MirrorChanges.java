@@ -13,7 +13,10 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Tables;
 import java.util.Optional;
 
-/** Applies changes to the list of an extent's mirrors (protocol.md, "Moving mirrors"). */
+/**
+ * Applies changes to the list of an extent's mirrors, and starts moves (protocol.md, "Moving
+ * mirrors").
+ */
 final class MirrorChanges {
     private MirrorChanges() {}
 

@@ -3,7 +3,6 @@ package io.ashlar.metadata.catalog.apply;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.apply.Outcome.Applied;
 import io.ashlar.metadata.catalog.apply.Outcome.Stale;
-import io.ashlar.metadata.catalog.rules.CalendarRule;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
@@ -83,7 +82,7 @@ final class ScheduleChanges {
         }
         putRow(tables, row);
         DrillChanges.schedule(tables, row.id(), settings.drillEvery(), atMillis);
-        CalendarRule.set(tables, row.id(), settings.calendar());
+        VolumeSchedules.setCalendar(tables, row.id(), settings.calendar());
         return row;
     }
 
@@ -120,7 +119,7 @@ final class ScheduleChanges {
     static void remove(Tables tables, long id) {
         tables.jobs().get(id).ifPresent(job -> JobChanges.remove(tables, job));
         tables.schedules().get(id).ifPresent(_ -> tables.schedules().remove(id));
-        CalendarRule.set(tables, id, Optional.empty());
+        VolumeSchedules.setCalendar(tables, id, Optional.empty());
     }
 
     static Outcome fired(Tables tables, Event.ScheduleFired e) {

@@ -3,16 +3,20 @@ package io.ashlar.metadata.catalog.apply;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.Outcome.Applied;
 import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.QuotaRule;
+import io.ashlar.metadata.catalog.rules.SettingsRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.SettingsRow;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.util.List;
 import java.util.Map;
@@ -140,7 +144,7 @@ final class VolumeChanges {
             IdleChanges.forget(tables, id);
         }
         IdentityChanges.remove(tables, volume.id());
-        SettingsChanges.put(tables, volume.id(), Map.of());
+        putSettings(tables, volume.id(), Map.of());
         tables.rewriteChanges().remove(volume.id());
         tables.volumes().remove(volume.id());
     }
@@ -161,5 +165,39 @@ final class VolumeChanges {
         Counters next = tables.cluster().next();
         tables.putCluster(tables.cluster().withNext(next.afterSnapshots(1)));
         return next.nextVolume();
+    }
+
+    static Outcome createdWithSettings(Tables tables, Event.CreatedWithSettings e) {
+        Outcome result = created(tables, e.creation());
+        if (result instanceof Applied) {
+            putSettings(tables, e.creation().volume().id(), e.settings());
+        }
+        return result;
+    }
+
+    static Outcome settingsChanged(Tables tables, Event.VolumeSettingsChanged e) {
+        VolumeId id = e.policy().volume();
+        Optional<VolumeRow> volume =
+                tables.volumes()
+                        .get(id)
+                        .filter(VolumeRow::live)
+                        .filter(row -> row.policy().equals(e.policy().expected()))
+                        .filter(row -> row.labels().equals(e.labels().expected()));
+        if (volume.isEmpty() || !SettingsRule.stored(tables, id).equals(e.expected())) {
+            return new Stale("volume " + id + " is gone, or was changed meanwhile");
+        }
+        tables.volumes()
+                .put(id, volume.get().withPolicy(e.policy().next()).withLabels(e.labels().next()));
+        putSettings(tables, id, e.next());
+        SettingsRule.changed(tables);
+        return new Applied(Views.answer(tables, id));
+    }
+
+    static void putSettings(Tables tables, VolumeId volume, Map<String, String> settings) {
+        if (!settings.isEmpty()) {
+            tables.table(Schema.VOLUME_SETTINGS).put(volume, new SettingsRow(volume, settings));
+        } else if (!SettingsRule.stored(tables, volume).isEmpty()) {
+            tables.table(Schema.VOLUME_SETTINGS).remove(volume);
+        }
     }
 }

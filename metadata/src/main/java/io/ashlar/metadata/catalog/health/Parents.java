@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.health;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.MirrorStates;
+import io.ashlar.metadata.catalog.rules.SourceRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentMembers;
@@ -11,6 +12,7 @@ import io.ashlar.metadata.model.FailureTolerance;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.replication.LostRange;
@@ -48,7 +50,7 @@ final class Parents {
 
     /** Returns the state of a volume's parent snapshot or external source. */
     Dependency of(VolumeRow volume) {
-        return volume.hasSource() ? ExternalSources.of(tables, volume) : of(volume.parent());
+        return volume.hasSource() ? ofSource(volume) : of(volume.parent());
     }
 
     /** Returns the state of a parent snapshot and of its ancestors. */
@@ -157,5 +159,27 @@ final class Parents {
                 whole.isEmpty()
                         ? machines.margin(all, all.size(), FailureTolerance.Limit.PARENT)
                         : machines.margin(whole, 1, FailureTolerance.Limit.PARENT));
+    }
+
+    /** Ashlar cannot tell which failures a source would survive, so the result has no margin. */
+    private Dependency ofSource(VolumeRow volume) {
+        if (SourceRule.isPaused(tables, volume.id())) {
+            return Dependency.NONE;
+        }
+        Optional<SourceRow> row = SourceRule.of(tables, volume.id());
+        if (row.isEmpty()) {
+            return fault(VolumeFault.Kind.NO_SOURCE, "the tables do not record it");
+        }
+        String copy = SourceRule.describe(row.get());
+        return switch (SourceRule.state(tables, row.get())) {
+            case COPYING, ENDED -> fault(VolumeFault.Kind.SOURCE, copy);
+            case WAITING -> fault(VolumeFault.Kind.NO_SOURCE, copy + "; no runner serves it");
+            case FAILING ->
+                    fault(VolumeFault.Kind.NO_SOURCE, copy + "; its runner cannot serve it");
+        };
+    }
+
+    private static Dependency fault(VolumeFault.Kind kind, String subject) {
+        return Dependency.of(VolumeFault.of(kind, List.of(), subject));
     }
 }

@@ -151,7 +151,7 @@ public final class Problems {
         problems.addAll(ReceiverProblems.find(tables));
         problems.addAll(FillingDevices.find(tables, leader, users));
         problems.addAll(SpareCapacity.find(tables, leader));
-        problems.addAll(GroupRedundancy.find(tables, leader));
+        problems.addAll(ServerProblems.ofRedundancy(tables, leader));
         if (tables.cluster().rebuilt()) {
             problems.add(
                     ProblemKind.TABLES_REBUILT.of(

@@ -1,16 +1,20 @@
 package io.ashlar.metadata.catalog.health;
 
 import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.config.MachineList;
 import io.ashlar.common.id.DeviceId;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.MachineRule;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Verdict;
+import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Describes the full and the hung devices, and the metadata peers that are down. */
+/** Describes the full and the hung devices, and the metadata peers that are down or too few. */
 final class ServerProblems {
 
     /** The most devices whose largest users are named. Finding them reads all their mirrors. */
@@ -90,5 +94,33 @@ final class ServerProblems {
                                 spare == 0
                                         ? ", and the group loses its quorum if one more fails"
                                         : ""));
+    }
+
+    /** Warns while a cluster of joined machines would not survive the loss of a metadata peer. */
+    static List<Problem> ofRedundancy(TablesView tables, LeaderView leader) {
+        int peers = leader.peers().size();
+        if (peers == 0 || peers >= MachineList.METADATA_PEERS) {
+            return List.of();
+        }
+        return MachineRule.list(tables)
+                .map(list ->
+                        notRedundant(peers, MachineList.METADATA_PEERS - list.members().size()))
+                .stream()
+                .toList();
+    }
+
+    private static Problem notRedundant(int peers, int missingMachines) {
+        String remedy =
+                missingMachines > 0
+                        ? "join %s, with 'ashlar machine token'"
+                                .formatted(
+                                        missingMachines == 1
+                                                ? "one more machine"
+                                                : "two more machines")
+                        : "check that the unit ashlar-metadata runs on three machines";
+        return ProblemKind.NOT_REDUNDANT.of(
+                "metadata",
+                "the cluster is not yet redundant, because its metadata group has %s of %s peers: %s"
+                        .formatted(peers, MachineList.METADATA_PEERS, remedy));
     }
 }

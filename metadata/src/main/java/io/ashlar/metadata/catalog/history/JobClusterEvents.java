@@ -5,21 +5,26 @@ import static io.ashlar.metadata.catalog.history.ClusterEvents.row;
 
 import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Builds the cluster events for backup jobs. An event is recorded when a job is created, changed or
- * removed, when it fails, and when it succeeds after a failure. A routine successful run records no
- * event.
+ * Builds the cluster events for backup jobs and their restore drills. An event is recorded when a
+ * job is created, changed or removed, when it fails, and when it succeeds after a failure. A
+ * routine successful run records no event.
  */
 public final class JobClusterEvents {
+    private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
+
     /**
      * The number of consecutive failures that are recorded as cluster events. There is a limit
      * because the reason may differ in each attempt. Later failures appear only in the job's row.
@@ -84,5 +89,50 @@ public final class JobClusterEvents {
                         : job.state().runnerName(),
                 job.volumes().size(),
                 kind == NewsKind.BACKUP_FAILED ? job.state().failure() : job.task().store());
+    }
+
+    /**
+     * Reads a running drill before the event that ends it is applied. The returned supplier is
+     * called after that event.
+     */
+    public static Supplier<List<NewsRow>> watchDrill(
+            TablesView tables, Optional<DrillRow> running) {
+        return () ->
+                running
+                        .flatMap(before ->
+                                tables.table(Schema.DRILLS)
+                                        .get(before.job())
+                                        .filter(after -> isRecorded(before, after)))
+                        .map(after -> event(tables, after))
+                        .stream()
+                        .toList();
+    }
+
+    /**
+     * So that frequent drills do not displace the rest of the history, this omits repeated
+     * failures, and routine successes of drills that run more than daily.
+     */
+    private static boolean isRecorded(DrillRow before, DrillRow after) {
+        if (after.state().failures() > 0) {
+            return (after.state().failures() <= REPORTED_FAILURES
+                            && !after.failure().equals(before.failure()))
+                    || (before.damage().isEmpty() && !after.damage().isEmpty());
+        }
+        return before.state().failures() > 0
+                || before.state().succeededMillis() == 0
+                || after.every().isEmpty()
+                || after.periodMillis() >= DAY_MILLIS;
+    }
+
+    private static NewsRow event(TablesView tables, DrillRow drill) {
+        JobRow job = tables.jobs().require(drill.job());
+        boolean failed = drill.state().failures() > 0;
+        return row(
+                failed ? NewsKind.DRILL_FAILED : NewsKind.DRILL_SUCCEEDED,
+                Views.name(tables, job.volumes().getFirst()),
+                "",
+                drill.state().runnerName(),
+                job.volumes().size(),
+                failed ? drill.state().failure() : job.task().store());
     }
 }

@@ -7,11 +7,11 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Plan.Answered;
 import io.ashlar.metadata.catalog.plan.Plan.Proposed;
-import io.ashlar.metadata.catalog.rules.CompressionRule;
 import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.SettingsRule;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
@@ -107,7 +107,7 @@ final class DrillPlans {
                                 Lease.NEVER)
                         .withBlockBytes(source.blockBytes())
                         .withLabels(
-                                CompressionRule.compresses(source)
+                                SettingsRule.compresses(source)
                                         ? Map.of(
                                                 VolumeCompression.LABEL,
                                                 VolumeCompression.ZSTD.toString())

@@ -1,23 +1,29 @@
 package io.ashlar.metadata.catalog.plan;
 
+import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.common.config.Machine;
 import io.ashlar.common.config.MachineList;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.CertificateRule;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.MachineRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.CertificateRow;
+import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.JoinTokenRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.Schema;
+import io.ashlar.metadata.table.TableView;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Validates the changes of machines and join tokens. */
+/** Validates the changes of machines and join tokens, and the daemons' reports of certificates. */
 final class MachinePlans {
     private static final Duration MAX_VALIDITY = Duration.ofDays(30);
     private static final int MAX_TOKENS = 1000;
@@ -252,5 +258,24 @@ final class MachinePlans {
         } catch (IllegalArgumentException e) {
             throw Refusal.invalid(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** While no certificate expires soon, nothing is logged. */
+    static Plan reportCertificates(
+            TablesView tables, LeaderView leader, Command.ReportCertificates c) {
+        long now = leader.clockMillis();
+        List<CertificateExpiry> due =
+                c.certificates().stream().filter(one -> one.due(now)).toList();
+        TableView<String, CertificateRow> rows = tables.table(Schema.CERTIFICATES);
+        if (due.isEmpty() && rows.get(c.daemon().key()).isEmpty()) {
+            return Plan.DONE;
+        }
+        List<DaemonName> obsolete =
+                rows.rows().stream()
+                        .filter(row -> !CertificateRule.applies(tables, leader, row))
+                        .map(CertificateRow::daemon)
+                        .toList();
+        return new Plan.Proposed(
+                new Event.CertificatesReported(new CertificateRow(c.daemon(), due, now), obsolete));
     }
 }

@@ -2,7 +2,9 @@ package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.balance.MoveRequests;
 import io.ashlar.metadata.catalog.plan.Plan.Proposed;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Counters;
@@ -13,7 +15,10 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Turns the additions and removals of mirrors that {@code Repairs} proposes into log events. */
+/**
+ * Turns the commands that add, remove and move mirrors, drain devices and switch the balancer into
+ * log events.
+ */
 final class MirrorPlans {
     private MirrorPlans() {}
 
@@ -46,5 +51,25 @@ final class MirrorPlans {
         return new Proposed(
                 new Event.MirrorsPlanned(
                         c.extent(), c.planVersion(), mirrors, c.retiring(), next, added));
+    }
+
+    static Plan move(TablesView tables, LeaderView leader, Command.MoveMirrors c) {
+        return MoveRequests.start(tables, leader, c).<Plan>map(Proposed::new).orElse(Plan.DONE);
+    }
+
+    static Plan drain(TablesView tables, LeaderView leader, Command.DrainDevice c) {
+        if (ServerPlans.device(tables, c.server(), c.device()).draining() == c.draining()) {
+            return Plan.DONE;
+        }
+        if (c.draining()) {
+            MoveRequests.checkDrain(tables, leader, c.device());
+        }
+        return new Proposed(new Event.DeviceDraining(c.device(), c.draining()));
+    }
+
+    static Plan switchBalancer(TablesView tables, Command.SwitchBalancer c) {
+        return tables.cluster().balancerEnabled() == c.enabled() && !tables.cluster().rebuilt()
+                ? Plan.DONE
+                : new Proposed(new Event.BalancerSwitched(c.enabled()));
     }
 }

@@ -1,16 +1,18 @@
 package io.ashlar.metadata.catalog.plan;
 
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Plan.Answered;
 import io.ashlar.metadata.catalog.plan.Plan.Proposed;
-import io.ashlar.metadata.catalog.rules.CompressionRule;
+import io.ashlar.metadata.catalog.rules.IdentityRule;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.RenameRule;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
+import io.ashlar.metadata.catalog.rules.SettingsRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Labels;
@@ -27,7 +29,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Validates the commands that change a volume's name, or labels, and turns them into log events.
+ * Validates the commands that change a volume's name, labels or identity, and turns them into log
+ * events.
  */
 final class NamingPlans {
     /**
@@ -96,9 +99,9 @@ final class NamingPlans {
     static Plan label(TablesView tables, Command.SetLabels c) {
         VolumeRow volume = Views.named(tables, c.volume());
         Map<String, String> next =
-                CompressionRule.stored(volume.labels(), checkedLabels(volume.labels(), c));
+                SettingsRule.storedLabels(volume.labels(), checkedLabels(volume.labels(), c));
         checkCompression(c.set(), volume.policy());
-        if (CompressionRule.compresses(volume)
+        if (SettingsRule.compresses(volume)
                 && VolumeCompression.of(next) == VolumeCompression.OFF
                 && tables.rewrites().get(volume.id()).isPresent()) {
             throw Refusal.inUse(
@@ -175,5 +178,13 @@ final class NamingPlans {
         } catch (StorageException e) {
             throw new Refusal(e.code(), String.valueOf(e.getMessage()));
         }
+    }
+
+    static Plan adopt(TablesView tables, Command.AdoptIdentity c) {
+        if (IdentityRule.of(tables, c.row().volume()).equals(c.row().identity())) {
+            return Plan.DONE;
+        }
+        Refusal.throwIfPresent(ErrorCode.IN_USE, IdentityRule.obstacle(tables, c.row()));
+        return new Plan.Proposed(new Event.IdentityAdopted(c.row()));
     }
 }

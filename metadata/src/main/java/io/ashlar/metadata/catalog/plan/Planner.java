@@ -3,12 +3,15 @@ package io.ashlar.metadata.catalog.plan;
 import static io.ashlar.metadata.catalog.plan.Plan.Answered;
 import static io.ashlar.metadata.catalog.plan.Plan.Proposed;
 
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.VersionRule;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ClusterVersion;
+import io.ashlar.metadata.model.VolumeVersion;
 import io.ashlar.metadata.table.TablesView;
 
 /**
@@ -49,7 +52,7 @@ public final class Planner {
                     SettingsPlans.addTo(
                             VolumePlans.create(tables, leader, c),
                             SettingsPlans.parse(c.settings()));
-            case Command.GrowVolume c -> GrowthPlans.grow(tables, leader, c);
+            case Command.GrowVolume c -> VolumePlans.grow(tables, leader, c);
             case Command.ConfigureVolume c -> PolicyPlans.configure(tables, leader, c);
             case Command.PlanSnapshots c -> SnapshotPlans.plan(tables, c);
             case Command.SnapshotTaken c -> SnapshotPlans.taken(tables, c);
@@ -108,7 +111,7 @@ public final class Planner {
             case Command.SetDeviceSlow c -> ServerPlans.slow(tables, c);
             case Command.ReportDevice c -> ServerPlans.report(tables, c);
             case Command.RecordFlushes c -> RollbackPlans.recordFlushes(tables, c);
-            case Command.RecordIdleExtents c -> IdlePlans.record(tables, c);
+            case Command.RecordIdleExtents c -> RollbackPlans.recordIdle(tables, c);
             case Command.ReportRollback c -> RollbackPlans.reportRollback(tables, c);
             case Command.RelistMirror c -> RollbackPlans.relist(tables, c);
             case Command.ExpireServer c -> ServerPlans.expire(tables, c);
@@ -124,11 +127,11 @@ public final class Planner {
             case Command.ExpireMaintenance c -> MaintenancePlans.expire(tables, c);
             case Command.DrainServer c -> ServerPlans.drain(tables, leader, c);
             case Command.RemoveServer c -> RemovalPlans.server(tables, leader, c);
-            case Command.SetDeviceClass c -> DeviceClassPlans.set(tables, leader, c);
+            case Command.SetDeviceClass c -> ServerPlans.setClass(tables, leader, c);
             case Command.RemoveDevice c -> RemovalPlans.device(tables, c);
             case Command.PlanMirrors c -> MirrorPlans.plan(tables, c);
-            case Command.MoveMirrors c -> MovePlans.move(tables, leader, c);
-            case Command.DrainDevice c -> MovePlans.drain(tables, leader, c);
+            case Command.MoveMirrors c -> MirrorPlans.move(tables, leader, c);
+            case Command.DrainDevice c -> MirrorPlans.drain(tables, leader, c);
             case Command.RenameVolume c -> NamingPlans.rename(tables, leader, c);
             case Command.SetRemote c -> RemotePlans.set(tables, c);
             case Command.RemoveRemote c -> RemotePlans.remove(tables, c);
@@ -143,20 +146,19 @@ public final class Planner {
             case Command.RotateHostKey c -> HostKeyPlans.rotate(tables, c);
             case Command.ConfirmHostKey c -> HostKeyPlans.confirm(tables, leader, c);
             case Command.RemoveHostKey c -> HostKeyPlans.remove(tables, c);
-            case Command.AdoptIdentity c -> IdentityPlans.adopt(tables, c);
+            case Command.AdoptIdentity c -> NamingPlans.adopt(tables, c);
             case Command.DropPoints c -> PointSpacePlans.drop(tables, c);
             case Command.AddToReplication c -> GroupVolumePlans.add(tables, c);
             case Command.MatchVolumes c -> GroupVolumePlans.match(tables, c);
-            case Command.ReportPeriod c -> PeerSettingsPlans.period(tables, c);
-            case Command.RecordPeerSettings c -> PeerSettingsPlans.settings(tables, c);
+            case Command.ReportPeriod c -> RemotePlans.reportPeriod(tables, c);
+            case Command.RecordPeerSettings c -> RemotePlans.recordSettings(tables, c);
             case Command.RecordIdle c -> ReplicationPlans.idle(tables, c);
             case Command.LabelSnapshot c -> NamingPlans.label(tables, c);
             case Command.SetLabels c -> NamingPlans.label(tables, c);
             case Command.CreateToken c -> TokenPlans.create(tables, leader, c);
             case Command.RenewToken c -> TokenPlans.renew(tables, leader, c);
             case Command.RevokeToken c -> TokenPlans.revoke(tables, c);
-            case Command.IfMatch c ->
-                    ConditionPlans.plan(tables, c, checked(tables, leader, c.command()));
+            case Command.IfMatch c -> ifMatch(tables, c, checked(tables, leader, c.command()));
             case Command.OnBehalf c ->
                     DelegationPlans.plan(
                             tables, leader, c, inner -> checked(tables, leader, inner));
@@ -177,8 +179,8 @@ public final class Planner {
             case Command.SetHostVolumes c -> MachinePlans.setVolumes(tables, c);
             case Command.RemoveMachine c -> MachinePlans.remove(tables, c);
             case Command.ExpireRequests c -> new Proposed(new Event.RequestsExpired(c.requests()));
-            case Command.ReportCertificates c -> CertificatePlans.report(tables, leader, c);
-            case Command.SwitchBalancer c -> MovePlans.switchBalancer(tables, c);
+            case Command.ReportCertificates c -> MachinePlans.reportCertificates(tables, leader, c);
+            case Command.SwitchBalancer c -> MirrorPlans.switchBalancer(tables, c);
             case Command.Configure c ->
                     tables.cluster().settings().equals(c.settings())
                             ? Plan.DONE
@@ -204,5 +206,27 @@ public final class Planner {
         }
         VersionRule.checkUpgraded(tables, leader, c.force());
         return new Proposed(new Event.VersionRaised(ClusterVersion.LATEST.level()));
+    }
+
+    /** Makes the plan of a command depend on a volume's version. */
+    private static Plan ifMatch(TablesView tables, Command.IfMatch c, Plan inner) {
+        if (inner instanceof Plan.Answered(Answer answer)
+                && (answer instanceof Answer.Rejected || hasKey(c.command()))) {
+            return inner;
+        }
+        VolumeVersion version = VolumeVersion.of(Views.namedOrRetained(tables, c.volume()));
+        if (!c.tags().contains(version.tag())) {
+            throw Refusal.conflict(
+                    "volume '%s' has changed, and now has the ETag %s"
+                            .formatted(c.volume(), version.tag()));
+        }
+        return inner instanceof Plan.Proposed(Event change)
+                ? new Plan.Proposed(new Event.Conditional(version, change))
+                : inner;
+    }
+
+    /** Such a command succeeds without an event only when it is repeated. */
+    private static boolean hasKey(Command command) {
+        return command instanceof Command.OnBehalf c && c.key().isPresent();
     }
 }

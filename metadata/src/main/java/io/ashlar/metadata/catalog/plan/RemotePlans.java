@@ -3,15 +3,21 @@ package io.ashlar.metadata.catalog.plan;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.ReplicationRow;
+import io.ashlar.metadata.model.replication.ReplicationSettings;
+import io.ashlar.metadata.model.replication.settings.GroupSettings;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
 
-/** Validates the commands on remotes, and turns them into log events. */
+/**
+ * Validates the commands on remotes, and what the two clusters of a replication group tell each
+ * other about their settings.
+ */
 final class RemotePlans {
     private RemotePlans() {}
 
@@ -78,5 +84,35 @@ final class RemotePlans {
         return before.equals(next)
                 ? Plan.DONE
                 : new Plan.Proposed(new Event.RemoteChanged(name, before, next));
+    }
+
+    /** The primary takes the replica's period, because it judges the lag by that. */
+    static Plan reportPeriod(TablesView tables, Command.ReportPeriod c) {
+        ReplicationRow row = ReplicationRule.existing(tables, c.name());
+        if (!row.id().equals(c.id()) || !row.remote().equals(c.remote())) {
+            throw ReplicationRule.notFound(c.name());
+        }
+        if (c.every().seconds() < ReplicationSettings.MIN_SECONDS
+                || c.every().seconds() > ReplicationSettings.MAX_SECONDS) {
+            throw Refusal.invalid("the period must be 5s to 1w");
+        }
+        Optional<GroupSettings> known = tables.table(Schema.PEER_SETTINGS).get(c.name());
+        return !row.state().role().offers()
+                        || (known.isPresent() && row.settings().every().equals(c.every()))
+                ? Plan.DONE
+                : new Plan.Proposed(
+                        new Event.PeerSettingsRecorded(
+                                c.name(),
+                                c.id(),
+                                known.orElse(GroupSettings.UNKNOWN),
+                                Optional.of(c.every())));
+    }
+
+    static Plan recordSettings(TablesView tables, Command.RecordPeerSettings c) {
+        if (!ReplicationRule.existing(tables, c.name()).id().equals(c.id())) {
+            throw ReplicationRule.notFound(c.name());
+        }
+        return new Plan.Proposed(
+                new Event.PeerSettingsRecorded(c.name(), c.id(), c.settings(), Optional.empty()));
     }
 }

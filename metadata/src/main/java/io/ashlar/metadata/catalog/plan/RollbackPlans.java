@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.IdleRule;
 import io.ashlar.metadata.catalog.rules.RecoveryRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.RollbackRule;
@@ -20,8 +21,8 @@ import java.util.stream.Stream;
 /**
  * Validates the commands with which servers help to detect rollbacks and to recover from them, and
  * turns them into log events. A coordinator reports up to which write each of its extents is
- * flushed. A server reports that its mirrors were restored to an older state, or that it still has
- * a former mirror (protocol.md, "Rolled-back servers").
+ * flushed, and which are idle. A server reports that its mirrors were restored to an older state,
+ * or that it still has a former mirror (protocol.md, "Rolled-back servers").
  */
 final class RollbackPlans {
     private RollbackPlans() {}
@@ -95,10 +96,21 @@ final class RollbackPlans {
         return Stream.concat(mirrors.stream(), Stream.of(another)).toList();
     }
 
-    static void checkSize(List<?> items, int max) {
+    private static void checkSize(List<?> items, int max) {
         if (items.size() > max) {
             throw Refusal.invalid(
                     "a report has at most %s entries, not %s".formatted(max, items.size()));
         }
+    }
+
+    /** See {@link IdleRule}. */
+    static Plan recordIdle(TablesView tables, Command.RecordIdleExtents c) {
+        checkSize(c.extents(), ExtentFlush.MAX_PER_REPORT);
+        ServerPlans.process(tables, c.process().server(), c.process().nonce());
+        List<ExtentFlush> advancing =
+                c.extents().stream().filter(report -> IdleRule.advances(tables, report)).toList();
+        return advancing.isEmpty() && IdleRule.isReporter(tables, c.process())
+                ? Plan.DONE
+                : new Plan.Proposed(new Event.IdleExtentsRecorded(c.process(), advancing));
     }
 }

@@ -4,6 +4,11 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
+import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.model.FoundSnapshot;
+import io.ashlar.metadata.model.Labels;
+import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.TablesView;
@@ -11,9 +16,17 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** Lists snapshots in key order. */
+/** Lists the snapshots of all volumes. */
 public final class SnapshotLists {
+    private static final int MAX_VOLUMES = 1000;
+    private static final int MAX_EXAMINED = 5000;
+    private static final long MAX_LABEL_BYTES = 1 << 20;
+
+    /** The last volume and the id of its last snapshot that a page has covered. */
+    private static final Pattern CURSOR = Pattern.compile("([^@]*)@(\\d{1,18})");
 
     /** The number of rows read at a time, which bounds the memory of a filtered scan. */
     private static final int PAGE_ROWS = 1000;
@@ -23,6 +36,7 @@ public final class SnapshotLists {
 
     private SnapshotLists() {}
 
+    /** Lists snapshots in key order. */
     public static Answer answer(TablesView tables, Query.ListSnapshots q) {
         int most = q.most() == 0 ? Integer.MAX_VALUE : q.most();
         List<SnapshotRow> found = new ArrayList<>();
@@ -51,5 +65,64 @@ public final class SnapshotLists {
             }
             from = rows.getLast().getKey().next();
         }
+    }
+
+    /**
+     * Lists snapshots by the names of their volumes. The work and the size of each answer are
+     * bounded.
+     */
+    public static Answer find(TablesView tables, Query.FindSnapshots q) {
+        String stem = q.prefix().split("@", 2)[0];
+        String last = stem.equals(q.prefix()) ? stem + Character.MAX_VALUE : stem;
+        Matcher cursor = CURSOR.matcher(q.after().isEmpty() ? stem + "@0" : q.after());
+        if (!cursor.matches()
+                || cursor.group(1).compareTo(stem) < 0
+                || cursor.group(1).compareTo(last) > 0) {
+            throw Refusal.invalid("the cursor is not from a page of this list");
+        }
+        List<Map.Entry<String, VolumeId>> volumes =
+                tables.names().page(cursor.group(1), last, MAX_VOLUMES);
+        List<FoundSnapshot> found = new ArrayList<>();
+        long labelBytes = 0;
+        int examined = 0;
+        String next = "";
+        for (Map.Entry<String, VolumeId> volume : volumes) {
+            String name = volume.getKey();
+            long after = name.equals(cursor.group(1)) ? Long.parseLong(cursor.group(2)) : 0;
+            next = name + "@" + after;
+            for (SnapshotRow row : Views.namedSnapshots(tables, volume.getValue())) {
+                if (row.id().value() <= after) {
+                    continue;
+                }
+                if (found.size() >= Math.max(1, q.most())
+                        || examined++ == MAX_EXAMINED
+                        || labelBytes >= MAX_LABEL_BYTES) {
+                    return new Answer.FoundSnapshots(found, next);
+                }
+                if (matches(q, name, row)) {
+                    found.add(describe(tables, name, row));
+                    labelBytes += Labels.bytes(found.getLast().labels());
+                }
+                next = name + "@" + row.id().value();
+            }
+        }
+        return new Answer.FoundSnapshots(found, volumes.size() == MAX_VOLUMES ? next : "");
+    }
+
+    private static boolean matches(Query.FindSnapshots q, String volume, SnapshotRow row) {
+        return (volume + "@" + row.name()).startsWith(q.prefix())
+                && (q.id() == 0
+                        || q.id() == row.id().value()
+                        || row.group()
+                                .filter(group -> group.first().value() == q.id())
+                                .isPresent());
+    }
+
+    private static FoundSnapshot describe(TablesView tables, String volume, SnapshotRow row) {
+        return new FoundSnapshot(
+                volume,
+                row.taken(row.cuts().stream().limit(1).toList())
+                        .withPublications(Publications.NONE),
+                Views.labels(tables, row.key()));
     }
 }

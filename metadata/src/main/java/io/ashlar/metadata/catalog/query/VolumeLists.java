@@ -6,8 +6,11 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.catalog.health.Health;
+import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.Labels;
+import io.ashlar.metadata.model.RecoverableVolume;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
@@ -70,6 +73,22 @@ public final class VolumeLists {
         }
         return new Answer.Volumes(
                 volumes, healths, names.size() == scanLimit ? names.getLast().getKey() : "");
+    }
+
+    /** Lists the deleted volumes that can be undeleted. */
+    public static Answer answer(TablesView tables, Query.ListDeletedVolumes q) {
+        int limit = Math.clamp(q.limit(), 1, Query.ListDeletedVolumes.MAX_VOLUMES);
+        List<DeletedVolume> rows = DeletionRule.page(tables, q.prefix(), q.after(), limit + 1);
+        return new Answer.DeletedVolumes(
+                rows.stream()
+                        .limit(limit)
+                        .map(row ->
+                                new RecoverableVolume(
+                                        tables.volumes().require(row.volume()),
+                                        row.deletedMillis(),
+                                        row.expiresMillis()))
+                        .toList(),
+                rows.size() > limit ? rows.get(limit - 1).key() : "");
     }
 
     private static String first(VolumeSelection wanted) {

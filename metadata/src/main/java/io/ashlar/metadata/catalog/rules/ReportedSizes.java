@@ -53,7 +53,7 @@ final class ReportedSizes {
                         .or(() -> space.map(known -> known.bytes() - saved))
                         .orElseGet(() -> estimate(row));
         // After compression was turned off, a new copy stays plain.
-        return saved == 0 || CompressionRule.compresses(tables.volumes().require(row.volume()))
+        return saved == 0 || SettingsRule.compresses(tables.volumes().require(row.volume()))
                 ? stored
                 : Math.max(stored, space.orElseThrow().bytes());
     }

@@ -2,21 +2,26 @@ package io.ashlar.metadata.catalog.rules;
 
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Schedule;
+import io.ashlar.metadata.model.ScheduleCalendar;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.VolumeSchedule;
 import io.ashlar.metadata.table.Schema;
+import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Finds the schedules of volumes without reading those of other volumes. */
+/** Finds the schedules of volumes, without reading those of other volumes, and their calendars. */
 public final class VolumeSchedules {
 
     private VolumeSchedules() {}
@@ -51,7 +56,7 @@ public final class VolumeSchedules {
     /** Returns all settings of a schedule, including those that its row lacks. */
     public static ScheduleSettings settings(TablesView tables, Schedule row) {
         return row.settings()
-                .with(CalendarRule.find(tables, row.id()))
+                .with(findCalendar(tables, row.id()))
                 .withDrills(DrillRule.period(tables, row.id()));
     }
 
@@ -85,5 +90,30 @@ public final class VolumeSchedules {
                                     new VolumeSchedule(volume, Long.MAX_VALUE)));
         }
         return ids.stream();
+    }
+
+    public static Optional<ScheduleCalendar> findCalendar(TablesView tables, long schedule) {
+        return tables.table(Schema.CALENDARS).get(schedule);
+    }
+
+    /** Returns a schedule's calendar, or the default. */
+    public static ScheduleCalendar calendar(TablesView tables, long schedule) {
+        return findCalendar(tables, schedule).orElse(ScheduleCalendar.DEFAULT);
+    }
+
+    /** Sets a schedule's calendar, or removes it. */
+    public static void setCalendar(
+            Tables tables, long schedule, Optional<ScheduleCalendar> calendar) {
+        if (calendar.isPresent()) {
+            tables.table(Schema.CALENDARS).put(schedule, calendar.get());
+        } else if (findCalendar(tables, schedule).isPresent()) {
+            tables.table(Schema.CALENDARS).remove(schedule);
+        }
+    }
+
+    public static Answer answer(TablesView tables, Query.ListCalendars q) {
+        Map<Long, ScheduleCalendar> found = new TreeMap<>();
+        q.schedules().forEach(id -> findCalendar(tables, id).ifPresent(row -> found.put(id, row)));
+        return new Answer.Calendars(found);
     }
 }
