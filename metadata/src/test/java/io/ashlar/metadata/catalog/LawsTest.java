@@ -74,7 +74,7 @@ class LawsTest {
         int missed = 0;
         for (Event event : Drawn.run(tables, seed, COMMANDS)) {
             Applier.apply(replayed, event);
-            Availability reach = new Availability(replayed, Set.of());
+            Availability reach = new Availability(replayed, LeaderView.NOTHING);
             Shortage counted = Shortage.of(replayed, reach.missing());
             assertEquals(shortage(replayed, reach), counted);
             missed += counted.extents();

@@ -4,6 +4,7 @@ import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.metadata.catalog.rules.CertificateRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.MachineRule;
+import io.ashlar.metadata.catalog.rules.Names;
 import io.ashlar.metadata.model.CertificateRow;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.Problem;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Describes the certificates that daemons use, and that expire soon or have expired. */
 final class CertificateProblems {
@@ -66,22 +66,15 @@ final class CertificateProblems {
     }
 
     private static Problem authority(CertificateExpiry one, List<DaemonName> daemons, long now) {
-        String named =
-                daemons.stream()
-                        .limit(MAX_NAMED)
-                        .map(DaemonName::toString)
-                        .collect(Collectors.joining(", "));
+
         return kind(one, now)
                 .of(
                         one.file(),
-                        "the CA certificate in %s %s: replace it, then send SIGHUP to each daemon that still uses it (%s%s)"
+                        "the CA certificate in %s %s: replace it, then send SIGHUP to each daemon that still uses it (%s)"
                                 .formatted(
                                         one.file(),
                                         when(one, now),
-                                        named,
-                                        daemons.size() > MAX_NAMED
-                                                ? " and " + (daemons.size() - MAX_NAMED) + " more"
-                                                : ""));
+                                        Names.first(daemons, MAX_NAMED)));
     }
 
     private static ProblemKind kind(CertificateExpiry one, long now) {

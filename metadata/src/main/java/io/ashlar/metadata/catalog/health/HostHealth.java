@@ -188,10 +188,10 @@ public final class HostHealth {
     }
 
     private Optional<Problem> unreadableKeys(ServerId server) {
-        return Optional.ofNullable(leader.reports().get(server))
-                .map(report -> report.load().hostKeys().unreadable())
-                .filter(count -> count > 0)
-                .map(count ->
+        long count = leader.report(server).load().hostKeys().unreadable();
+        return count == 0
+                ? Optional.empty()
+                : Optional.of(
                         ProblemKind.HOST_KEYS_UNREADABLE.of(
                                 server.name(),
                                 "server '%s' cannot decrypt %s of the NVMe hosts' keys, so those hosts cannot authenticate: copy sealing.key from another machine to its TLS directory"

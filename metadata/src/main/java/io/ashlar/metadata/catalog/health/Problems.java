@@ -7,6 +7,7 @@ import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.CopyTargets;
 import io.ashlar.metadata.catalog.rules.CopyTargets.Choice;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.Names;
 import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -246,7 +247,7 @@ public final class Problems {
                         "server '%s' is alive, but %s cannot reach it at %s, for %s s now (%s)%s: check its --peer address, its firewall and its certificate"
                                 .formatted(
                                         server.id(),
-                                        Placement.names(by.keySet()),
+                                        Names.all(by.keySet()),
                                         server.peerAddress(),
                                         longest.since().toSeconds(),
                                         longest.reason(),
@@ -313,7 +314,7 @@ public final class Problems {
                                         Views.reference(tables, volume),
                                         wanted,
                                         usable.size(),
-                                        Placement.names(usable))
+                                        Names.all(usable))
                         : "no device of another server has room for the mirrors of volume '%s'%s%s"
                                 .formatted(
                                         Views.reference(tables, volume),

@@ -2,7 +2,7 @@ package io.ashlar.metadata.catalog.health;
 
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.catalog.rules.Placement;
+import io.ashlar.metadata.catalog.rules.Names;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.model.ExtentRow;
@@ -107,9 +107,7 @@ final class VolumeProblems {
     }
 
     private static String cause(String what, List<ServerId> servers) {
-        return servers.isEmpty()
-                ? ""
-                : "; " + what + ": " + Placement.names(new TreeSet<>(servers));
+        return servers.isEmpty() ? "" : "; " + what + ": " + Names.all(new TreeSet<>(servers));
     }
 
     private static List<ServerId> servers(VolumeCondition condition, VolumeFault.Kind kind) {

@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.periodic;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.SlowDeviceLimits;
@@ -161,7 +162,7 @@ public final class SlowDevices {
             return List.of();
         }
         evaluatedAt = OptionalLong.of(now);
-        Set<DeviceId> missing = new Availability(tables, Set.of()).missing();
+        Set<DeviceId> missing = new Availability(tables, LeaderView.NOTHING).missing();
         List<DeviceRow> working =
                 tables.devices().rows().stream()
                         .filter(row -> !missing.contains(row.id()))

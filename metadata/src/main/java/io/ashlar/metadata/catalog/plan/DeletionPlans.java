@@ -181,13 +181,13 @@ final class DeletionPlans {
                 IntStream.range(0, volume.extents().size())
                         .mapToObj(extent -> source.reservation(extent).remainingBytes())
                         .toList();
-        SpaceRule.shortage(tables, leader, volume, needs)
-                .ifPresent(reason -> {
-                    throw new Refusal(
-                            ErrorCode.NO_SPACE,
-                            "there is no room to continue the %s of volume '%s': %s; free space or add a device first"
-                                    .formatted(source.description(), volume.name(), reason));
-                });
+        Optional<String> shortage = SpaceRule.shortage(tables, leader, volume, needs);
+        if (shortage.isPresent()) {
+            throw new Refusal(
+                    ErrorCode.NO_SPACE,
+                    "there is no room to continue the %s of volume '%s': %s; free space or add a device first"
+                            .formatted(source.description(), volume.name(), shortage.get()));
+        }
     }
 
     static Plan purge(TablesView tables, Command.PurgeVolume c) {

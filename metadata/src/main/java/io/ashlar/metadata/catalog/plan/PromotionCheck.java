@@ -71,8 +71,9 @@ record PromotionCheck(TablesView tables, LeaderView leader, VolumeRow volume, Ex
     }
 
     private Optional<MirrorContent> reported(MirrorId mirror) {
-        return Optional.ofNullable(leader.reports().get(server(mirror)))
-                .flatMap(report -> report.load().check())
+        return leader.report(server(mirror))
+                .load()
+                .check()
                 .map(check -> check.candidates().get(mirror));
     }
 

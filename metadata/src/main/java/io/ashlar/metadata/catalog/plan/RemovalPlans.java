@@ -7,6 +7,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.LastPathRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.Names;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
@@ -91,14 +92,8 @@ final class RemovalPlans {
         throw Refusal.inUse(
                 only.isEmpty()
                         ? "%s still has mirrors, of volumes %s: they are rebuilt on other servers after the delay set by 'ashlar settings --repair-after', or at once when the server is drained"
-                                .formatted(what, named(volumes))
+                                .formatted(what, Names.first(volumes, MAX_NAMED))
                         : "%s has the only current copy of volumes %s: bring it back, or delete them"
-                                .formatted(what, named(only)));
-    }
-
-    private static String named(Set<String> volumes) {
-        String first = volumes.stream().limit(MAX_NAMED).collect(Collectors.joining(", "));
-        int more = volumes.size() - MAX_NAMED;
-        return more > 0 ? first + " and " + more + " more" : first;
+                                .formatted(what, Names.first(only, MAX_NAMED)));
     }
 }

@@ -147,14 +147,14 @@ final class RewritePlans {
         Refusal.throwIfPresent(RewriteRule.notReady(tables, row, next));
         if (!c.required().isEmpty()) {
             leader.requireReports(tables);
-            SpaceRule.shortage(tables, leader, volume, c.required())
-                    .ifPresent(reason -> {
-                        throw new Refusal(
-                                ErrorCode.NO_SPACE,
-                                "there is no room for the %s of volume '%s': %s"
-                                        .formatted(
-                                                row.source().kind().word(), volume.name(), reason));
-                    });
+            Optional<String> shortage = SpaceRule.shortage(tables, leader, volume, c.required());
+            if (shortage.isPresent()) {
+                throw new Refusal(
+                        ErrorCode.NO_SPACE,
+                        "there is no room for the %s of volume '%s': %s"
+                                .formatted(
+                                        row.source().kind().word(), volume.name(), shortage.get()));
+            }
         }
         return new Proposed(
                 new Event.RewriteUpdated(c.volume(), c.attempt(), next, leader.clockMillis()));

@@ -90,14 +90,13 @@ final class SourcePlans {
                 .forEach(at ->
                         needs.merge(
                                 at.device(), byExtent.getOrDefault(at.extent(), 0L), Long::sum));
-        SpaceRule.of(tables, leader)
-                .shortage(needs)
-                .ifPresent(reason -> {
-                    throw new Refusal(
-                            ErrorCode.NO_SPACE,
-                            "there is no room for the data of volume '%s': %s"
-                                    .formatted(created.volume().name(), reason));
-                });
+        Optional<String> shortage = SpaceRule.of(tables, leader).shortage(needs);
+        if (shortage.isPresent()) {
+            throw new Refusal(
+                    ErrorCode.NO_SPACE,
+                    "there is no room for the data of volume '%s': %s"
+                            .formatted(created.volume().name(), shortage.get()));
+        }
     }
 
     private static void check(SourceProgress progress) {

@@ -29,25 +29,13 @@ public final class Availability {
     private final Set<ServerId> servers = new HashSet<>();
     private final Set<DeviceId> missing = new HashSet<>();
 
-    /**
-     * Reads the states of all servers and devices.
-     *
-     * @param cutOff live servers that count as down because they are partitioned from the others
-     */
-    public Availability(TablesView tables, Set<ServerId> cutOff) {
-        this(tables, cutOff, Avoided.NONE);
-    }
-
     /** Reads the states of all servers and devices, as the leader sees them. */
     public Availability(TablesView tables, LeaderView leader) {
-        this(tables, leader.cutOff(), leader.avoided());
-    }
 
-    private Availability(TablesView tables, Set<ServerId> cutOff, Avoided avoided) {
         this.tables = tables;
-        this.avoided = avoided;
+        this.avoided = leader.avoided();
         for (ServerRow row : tables.servers().rows()) {
-            if (row.state() == ServerState.ALIVE && !cutOff.contains(row.id())) {
+            if (row.state() == ServerState.ALIVE && !leader.cutOff().contains(row.id())) {
                 servers.add(row.id());
             }
         }

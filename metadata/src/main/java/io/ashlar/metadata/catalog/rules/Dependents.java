@@ -90,12 +90,7 @@ public record Dependents(List<VolumeRow> clones, List<SnapshotRow> snapshots) {
 
     /** Lists the first commands in quotes, and counts the others. */
     public static String quoted(List<String> commands) {
-        return commands.stream()
-                        .limit(MAX_COMMANDS)
-                        .map(command -> "'" + command + "'")
-                        .collect(Collectors.joining(", "))
-                + (commands.size() > MAX_COMMANDS
-                        ? " and %s more such commands".formatted(commands.size() - MAX_COMMANDS)
-                        : "");
+        return Names.first(commands.stream().map("'%s'"::formatted).toList(), MAX_COMMANDS)
+                + (commands.size() > MAX_COMMANDS ? " such commands" : "");
     }
 }

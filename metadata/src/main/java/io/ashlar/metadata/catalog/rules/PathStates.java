@@ -90,7 +90,7 @@ public final class PathStates {
                 ? Optional.empty()
                 : Optional.of(
                         "the metadata leader does not know the NVMe paths on %s yet: try again in a moment"
-                                .formatted(Placement.names(new TreeSet<>(awaited))));
+                                .formatted(Names.all(new TreeSet<>(awaited))));
     }
 
     /** Returns a server's connections; empty if it is down or they are unknown. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.rules;
 
-import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toCollection;
 
 import io.ashlar.common.config.ByteSize;
@@ -172,7 +171,7 @@ public final class Placement {
                             .collect(toCollection(TreeSet::new));
             return Optional.of(
                     "volume '%s' needs devices of class '%s', but no device has that class (existing classes: %s): choose another class, or assign it with 'ashlar device set-class'"
-                            .formatted(volume, policy.deviceClass().get(), names(classes)));
+                            .formatted(volume, policy.deviceClass().get(), Names.all(classes)));
         }
         Set<ServerId> usable = usable(policy);
         String ofClass = policy.deviceClass().map(c -> " of class '" + c + "'").orElse("");
@@ -186,11 +185,11 @@ public final class Placement {
                                     volume,
                                     policy.mirrors(),
                                     usable.size(),
-                                    names(usable),
+                                    Names.all(usable),
                                     unusable.isEmpty()
                                             ? ""
                                             : "; not alive, unreachable, draining, in maintenance mode or without an online device%s: %s"
-                                                    .formatted(ofClass, names(unusable))));
+                                                    .formatted(ofClass, Names.all(unusable))));
         }
         Set<String> zones =
                 eligible(policy).map(Candidate::zone).collect(toCollection(TreeSet::new));
@@ -198,7 +197,11 @@ public final class Placement {
             return Optional.of(
                     "volume '%s' has strict zones and needs %s zones for its mirrors, but %s can take one on a device%s now (%s): add servers in other zones, ask for fewer mirrors, or do without strict zones"
                             .formatted(
-                                    volume, policy.mirrors(), zones.size(), ofClass, names(zones)));
+                                    volume,
+                                    policy.mirrors(),
+                                    zones.size(),
+                                    ofClass,
+                                    Names.all(zones)));
         }
         return Optional.empty();
     }
@@ -211,12 +214,6 @@ public final class Placement {
     private Stream<Candidate> eligible(VolumePolicy policy) {
         return candidates.values().stream()
                 .filter(c -> Eligibility.matchesClass(policy, c.device()));
-    }
-
-    public static String names(Set<?> names) {
-        return names.isEmpty()
-                ? "none"
-                : names.stream().map(Object::toString).collect(joining(", "));
     }
 
     /** Chooses a device for each mirror of a new extent. Call {@link #checkServers} first. */

@@ -4,13 +4,11 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.UnlistedMirror;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Decides which out-of-date mirrors an operator may need for an override (protocol.md,
@@ -30,7 +28,7 @@ public final class RecoveryRule {
      * order of the extents.
      */
     public static List<LocationRow> candidates(TablesView tables) {
-        Availability availability = new Availability(tables, Set.of());
+        Availability availability = new Availability(tables, LeaderView.NOTHING);
         return ofUnavailable(tables, availability).stream()
                 .filter(at -> availability.has(at.mirror()))
                 .toList();
@@ -41,7 +39,7 @@ public final class RecoveryRule {
      * has failed.
      */
     public static List<LocationRow> candidates(TablesView tables, ServerId server) {
-        return ofUnavailable(tables, new Availability(tables, Set.of())).stream()
+        return ofUnavailable(tables, new Availability(tables, LeaderView.NOTHING)).stream()
                 .filter(at -> at.server().equals(server))
                 .toList();
     }
@@ -86,16 +84,8 @@ public final class RecoveryRule {
     private static boolean isChecked(TablesView tables, LeaderView leader, MirrorId mirror) {
         LocationRow at = tables.locations().require(mirror);
         return Availability.isOnline(tables, mirror)
-                && report(leader, at.server())
-                        .filter(report ->
-                                report.load()
-                                        .check()
-                                        .map(check -> check.devices().contains(at.device()))
-                                        .orElse(true))
-                        .isPresent();
-    }
-
-    private static Optional<ServerReport> report(LeaderView leader, ServerId server) {
-        return Optional.ofNullable(leader.reports().get(server));
+                && leader.reports().containsKey(at.server())
+                && leader.report(at.server()).load().check().stream()
+                        .allMatch(check -> check.devices().contains(at.device()));
     }
 }
