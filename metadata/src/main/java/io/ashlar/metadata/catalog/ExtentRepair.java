@@ -80,7 +80,7 @@ final class ExtentRepair {
     }
 
     private List<MirrorId> online(ExtentRow row) {
-        return row.current().stream().filter(m -> Availability.isOnline(tables, m)).toList();
+        return Availability.online(tables, row);
     }
 
     Optional<Command> plan(ExtentRow row) {

@@ -15,7 +15,6 @@ import io.ashlar.metadata.catalog.health.ReplicationHealth;
 import io.ashlar.metadata.catalog.health.ScheduleProblems;
 import io.ashlar.metadata.catalog.history.OlderClusterEvents;
 import io.ashlar.metadata.catalog.query.CoordinatorWork;
-import io.ashlar.metadata.catalog.query.DrillLists;
 import io.ashlar.metadata.catalog.query.JobLists;
 import io.ashlar.metadata.catalog.query.LargestUsers;
 import io.ashlar.metadata.catalog.query.MaintenanceProgress;
@@ -156,8 +155,8 @@ public final class Reader {
                     new Answer.Stores(ProtectionRule.stores(tables, q.volume()));
             case Query.ListAppliedSchedules q ->
                     new Answer.AppliedSchedules(VolumeSchedules.applied(tables, q.volume()));
-            case Query.ListDrills q -> DrillLists.answer(tables, q);
-            case Query.NextDrill q -> DrillLists.answer(tables, q, group.clockMillis());
+            case Query.ListDrills q -> JobLists.answer(tables, q);
+            case Query.NextDrill q -> JobLists.answer(tables, q, group.clockMillis());
             case Query.RunnerHeartbeat q -> JobLists.answer(tables, group.view(), q);
             case Query.ListServers q -> servers(tables, group, q.details());
             case Query.ShowSpace q -> ServerSpace.answer(tables, group.view(), q.server());

@@ -57,9 +57,7 @@ final class SnapshotChanges {
         return tables.volumes()
                 .get(row.volume())
                 .filter(v -> v.live() && v.origin().equals(row.origin()))
-                .filter(v ->
-                        Views.namedSnapshots(tables, v.id()).stream()
-                                .noneMatch(other -> other.name().equals(row.name())))
+                .filter(v -> Views.namedSnapshot(tables, v.id(), row.name()).isEmpty())
                 .isPresent();
     }
 

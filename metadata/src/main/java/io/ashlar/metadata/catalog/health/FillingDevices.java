@@ -5,6 +5,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.model.DeviceGrowth;
+import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
@@ -67,19 +68,19 @@ final class FillingDevices {
                         .get(space.device())
                         .filter(device -> device.state() == DeviceState.ONLINE)
                         .ifPresent(device ->
-                                problems.add(
-                                        ProblemKind.DEVICE_FILLING.of(
-                                                device.server() + ":" + device.path(),
-                                                Advice.of(
-                                                        "device %s of server '%s' %s: %s",
-                                                        device.path(),
-                                                        device.server(),
-                                                        state(space, growth),
-                                                        remedy))));
+                                problems.add(problem(device, state(space, growth), remedy)));
             }
         }
         problems.sort(Comparator.comparing(Problem::subject));
         return problems;
+    }
+
+    private static Problem problem(DeviceRow device, String state, Advice remedy) {
+        return ProblemKind.DEVICE_FILLING.of(
+                device.server() + ":" + device.path(),
+                Advice.of(
+                        "device %s of server '%s' %s: %s",
+                        device.path(), device.server(), state, remedy));
     }
 
     private static String state(DeviceSpace space, DeviceGrowth growth) {

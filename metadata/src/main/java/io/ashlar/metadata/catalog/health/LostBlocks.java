@@ -9,7 +9,6 @@ import io.ashlar.metadata.catalog.rules.ReportedDamage;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DamagedPage;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -47,8 +46,7 @@ final class LostBlocks {
                         .sorted(Comparator.comparingInt(ExtentRow::index))
                         .toList();
         for (ExtentRow extent : extents) {
-            List<MirrorId> mirrors =
-                    states.members(extent).reachable().stream().map(LocationRow::mirror).toList();
+            List<MirrorId> mirrors = states.reachable(extent);
             if (!mirrors.isEmpty() && damage.mirrors().containsAll(mirrors)) {
                 volumes.computeIfAbsent(extent.volume(), _ -> new ArrayList<>())
                         .add(new Damaged(extent, mirrors));

@@ -133,7 +133,7 @@ public final class Problems {
                 .forEach(problems::add);
         problems.addAll(SpaceWaits.find(tables, leader));
         problems.addAll(StalledCopies.find(tables, leader));
-        problems.addAll(InterruptedRewrites.find(tables, leader));
+        problems.addAll(VolumeProblems.interruptedRewrites(tables, leader));
         tables.table(Schema.MISSING_DATA).rows().stream()
                 .limit(ProblemKind.MAX_LISTED)
                 .map(tables.volumes()::require)
@@ -149,7 +149,7 @@ public final class Problems {
         problems.addAll(ReplicationProblems.find(health));
         problems.addAll(CertificateProblems.find(tables, leader));
         problems.addAll(TokenExpiry.find(tables, leader.clockMillis()));
-        problems.addAll(ReceiverProblems.find(tables));
+        problems.addAll(failingReceivers());
         problems.addAll(FillingDevices.find(tables, leader, users));
         problems.addAll(SpareCapacity.find(tables, leader));
         problems.addAll(ServerProblems.ofRedundancy(tables, leader));
@@ -358,5 +358,17 @@ public final class Problems {
                                 .anyMatch(u -> u.server().equals(server)))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
+    }
+
+    private List<Problem> failingReceivers() {
+        return tables.table(Schema.RECEIVERS).rows().stream()
+                .filter(row -> !row.delivery().failure().isEmpty())
+                .map(row ->
+                        ProblemKind.RECEIVER_FAILING.of(
+                                row.name(),
+                                "notifications do not reach receiver '%s' (%s): repair it, and run 'ashlar notify test %s'"
+                                        .formatted(
+                                                row.name(), row.delivery().failure(), row.name())))
+                .toList();
     }
 }

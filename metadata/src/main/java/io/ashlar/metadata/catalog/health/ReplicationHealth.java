@@ -5,7 +5,6 @@ import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.replication.GroupHealth;
-import io.ashlar.metadata.model.replication.GroupRole;
 import io.ashlar.metadata.model.replication.LostRange;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.table.TablesView;
@@ -28,8 +27,7 @@ public final class ReplicationHealth {
 
     /** Returns the fault of a volume whose group refuses clients. */
     static Optional<VolumeFault> roleFault(TablesView tables, VolumeId volume) {
-        return ReplicationRule.groupOf(tables, volume)
-                .filter(row -> row.state().role() != GroupRole.PRIMARY)
+        return ReplicationRule.fencing(tables, volume)
                 .map(row ->
                         VolumeFault.of(
                                 row.lacksPrimary()

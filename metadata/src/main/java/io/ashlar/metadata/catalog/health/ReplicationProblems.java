@@ -132,17 +132,6 @@ public final class ReplicationProblems {
     }
 
     private static Problem late(TablesView tables, ReplicationRow row, long nowMillis) {
-        String cause =
-                row.state().role().offers()
-                        ? "run 'ashlar status' at remote '" + row.remote() + "'"
-                        : withoutRunner(tables)
-                                .or(() ->
-                                        Optional.of(row.status().failure())
-                                                .filter(text -> !text.isEmpty()))
-                                .orElse(
-                                        "a transfer is in progress; see 'ashlar replication show "
-                                                + row.name()
-                                                + "'");
         return ProblemKind.REPLICATION_LAG.of(
                 row.name(),
                 "the replica of group '%s' %s %s s, with a period of %s: %s"
@@ -153,6 +142,16 @@ public final class ReplicationProblems {
                                         : "is behind by",
                                 row.lagMillis(nowMillis) / 1000,
                                 row.settings().every(),
-                                cause));
+                                causeOfLag(tables, row)));
+    }
+
+    private static String causeOfLag(TablesView tables, ReplicationRow row) {
+        if (row.state().role().offers()) {
+            return "run 'ashlar status' at remote '" + row.remote() + "'";
+        }
+        String failure = withoutRunner(tables).orElse(row.status().failure());
+        return failure.isEmpty()
+                ? "a transfer is in progress; see 'ashlar replication show " + row.name() + "'"
+                : failure;
     }
 }

@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog.health;
 
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Names;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.Advice;
@@ -10,6 +11,7 @@ import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Remedy.Action;
+import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeRow;
@@ -124,5 +126,26 @@ final class VolumeProblems {
                     .forEach(at -> servers.add(at.server()));
         }
         return servers;
+    }
+
+    /**
+     * Describes the rewrites that wait for an operator; none until a new leader has read its clock.
+     */
+    static List<Problem> interruptedRewrites(TablesView tables, LeaderView leader) {
+        return tables.rewrites().rows().stream()
+                .filter(row -> leader.nowMillis() != 0 && !row.running(leader.nowMillis()))
+                .map(row -> interrupted(Views.name(tables, row.volume()), row))
+                .toList();
+    }
+
+    private static Problem interrupted(String volume, RewriteRow row) {
+        return ProblemKind.REWRITE_INTERRUPTED.of(
+                volume,
+                Advice.of(
+                        "volume '%s' cannot be used, because its %s was interrupted: run %s or %s",
+                        volume,
+                        row.source().description(),
+                        Action.FINISH_REWRITE.on(volume),
+                        Action.UNDO_REWRITE.on(volume)));
     }
 }

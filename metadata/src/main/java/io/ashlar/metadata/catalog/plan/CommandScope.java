@@ -197,9 +197,7 @@ record CommandScope(Role role, List<String> names, String text) {
                         Stream.concat(group.names.stream(), c.volumes().stream()).toList(),
                         group.text);
             }
-            case Command.ReportPeriod c ->
-                    new CommandScope(
-                            Role.REPLICATION, List.of(RemoteRow.tokenPrefix(c.remote())), "");
+            case Command.ReportPeriod c -> remote(c.remote());
             case Command.DeleteReplication c -> group(tables, c.name(), "was deleted");
             case Command.ChangeRole c ->
                     group(
@@ -207,9 +205,7 @@ record CommandScope(Role role, List<String> names, String text) {
                             c.name(),
                             "was asked to "
                                     + c.change().name().toLowerCase(Locale.ROOT).replace('_', '-'));
-            case Command.ServePeer c ->
-                    new CommandScope(
-                            Role.REPLICATION, List.of(RemoteRow.tokenPrefix(c.remote())), "");
+            case Command.ServePeer c -> remote(c.remote());
             case Command.SetSelector c -> admin("selector " + Labels.text(c.labels()) + " was set");
             case Command.RemoveSelector c -> admin("selector " + c.id() + " was removed");
             case Command.ApplySelectors() -> admin("");
@@ -335,6 +331,10 @@ record CommandScope(Role role, List<String> names, String text) {
                                 .get(name)
                                 .map(ReplicationRow::volumes)
                                 .stream());
+    }
+
+    private static CommandScope remote(String name) {
+        return new CommandScope(Role.REPLICATION, List.of(RemoteRow.tokenPrefix(name)), "");
     }
 
     private static CommandScope admin(String text) {

@@ -122,8 +122,7 @@ final class MaintenancePlans {
 
     /** Whether an extent has a reachable in-sync mirror on a server outside maintenance mode. */
     private static boolean isInSyncElsewhere(TablesView tables, ExtentRow extent) {
-        return extent.current().stream()
-                .filter(mirror -> Availability.isOnline(tables, mirror))
+        return Availability.online(tables, extent).stream()
                 .map(mirror -> Views.serverOf(tables, mirror))
                 .anyMatch(at -> !Views.server(tables, at).inMaintenance());
     }

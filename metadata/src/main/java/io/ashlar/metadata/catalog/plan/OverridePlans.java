@@ -87,8 +87,7 @@ final class OverridePlans {
         if (row.isPresent()) {
             MirrorStates states = new MirrorStates(tables, leader);
             boolean checked =
-                    row.get().current().stream()
-                            .filter(mirror -> Availability.isOnline(tables, mirror))
+                    Availability.online(tables, row.get()).stream()
                             .allMatch(
                                     mirror -> states.isChecked(tables.locations().require(mirror)));
             if (!checked || !row.get().current().contains(c.mirror())) {
@@ -137,8 +136,7 @@ final class OverridePlans {
                     "mirror %s is not reachable: server '%s' is not alive or its device failed; start it first"
                             .formatted(chosen, Views.serverOf(tables, chosen)));
         }
-        List<MirrorId> online =
-                row.current().stream().filter(m -> Availability.isOnline(tables, m)).toList();
+        List<MirrorId> online = Availability.online(tables, row);
         boolean member = row.current().contains(chosen);
         boolean allOnline = online.size() == row.inSync().size();
         if (allOnline || (!member && !online.isEmpty())) {

@@ -96,37 +96,26 @@ final class PublicationPlans {
         RewritePlans.checkPublication(tables, c);
         Target named = Target.named(tables, c.volume());
         Target target = c.only() ? named.keepingOnly(c.node()) : named;
-        if (c.requireAuthentication().isPresent()) {
-            return publish(tables, leader, target, c, c.requireAuthentication().get());
-        }
-        return added(tables, target, c)
-                .map(target::changedTo)
-                .orElseGet(() -> target.withoutAddition(tables));
-    }
-
-    private static Plan publish(
-            TablesView tables,
-            LeaderView leader,
-            Target target,
-            Command.PublishVolume plain,
-            boolean required) {
-        if (!Publications.isHost(plain.node()) || (required && NodeNqn.isNodeId(plain.node()))) {
+        boolean required = c.requireAuthentication().orElse(false);
+        if (c.requireAuthentication().isPresent()
+                && (!Publications.isHost(c.node()) || (required && NodeNqn.isNodeId(c.node())))) {
             throw Refusal.invalid(
                     "'%s' cannot authenticate: only NVMe hosts outside Kubernetes can"
-                            .formatted(plain.node()));
+                            .formatted(c.node()));
         }
         Publications now = target.publications();
-        Optional<Publications> added = added(tables, target, plain);
-        if (RequiredAuthentication.of(now, plain.node()) == required) {
+        Optional<Publications> added = added(tables, target, c);
+        if (c.requireAuthentication().isEmpty()
+                || RequiredAuthentication.of(now, c.node()) == required) {
             return added.map(target::changedTo).orElseGet(() -> target.withoutAddition(tables));
         }
         if (required) {
             leader.requireReports(tables);
-            checkPaths(tables, leader, target, plain.node());
+            checkPaths(tables, leader, target, c.node());
         }
         return target.changedTo(
                 RequiredAuthentication.with(
-                        added.orElse(now), plain.node(), required, now.changes() + 1));
+                        added.orElse(now), c.node(), required, now.changes() + 1));
     }
 
     /** The servers would disconnect such paths, and a host without a secret would lose its disk. */

@@ -70,8 +70,7 @@ final class RewritePlans {
                                     volume.name(), volume.publications().rows().getFirst().node()));
         }
         VolumePlans.checkName("snapshot", wanted.previous());
-        if (Views.namedSnapshots(tables, volume.id()).stream()
-                .anyMatch(row -> row.name().equals(wanted.previous()))) {
+        if (Views.namedSnapshot(tables, volume.id(), wanted.previous()).isPresent()) {
             throw Refusal.conflict(
                     "snapshot '%s@%s' was created meanwhile: try again"
                             .formatted(volume.name(), wanted.previous()));

@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.IdleRule;
 import io.ashlar.metadata.catalog.rules.RecoveryRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -76,7 +77,7 @@ final class RollbackPlans {
                     "mirror %s is not a former mirror of extent %s"
                             .formatted(found.mirror(), extent.id()));
         }
-        if (!RecoveryRule.isUnavailable(tables, extent)) {
+        if (!Availability.online(tables, extent).isEmpty()) {
             throw Refusal.conflict(
                     "extent %s has a reachable in-sync mirror".formatted(extent.id()));
         }

@@ -70,9 +70,9 @@ final class ServerPlans {
                                     known.get().peerAddress(),
                                     c.identity()));
         }
-        AddressRule.check(tables, leader, c);
+        RegistrationRule.checkAddress(tables, leader, c);
         checkOffer(tables, c);
-        DuplicateRule.check(tables, c);
+        RegistrationRule.checkNotDuplicate(tables, c);
         ServerRow row =
                 new ServerRow(
                         c.server(),

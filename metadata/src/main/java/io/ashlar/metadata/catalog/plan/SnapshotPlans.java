@@ -227,9 +227,7 @@ public final class SnapshotPlans {
      */
     static SnapshotRow snapshot(TablesView tables, VolumeRow volume, String name) {
         SnapshotRow row =
-                Views.namedSnapshots(tables, volume.id()).stream()
-                        .filter(snapshot -> snapshot.name().equals(name))
-                        .findFirst()
+                Views.namedSnapshot(tables, volume.id(), name)
                         .orElseThrow(() ->
                                 Refusal.notFound(
                                         "no snapshot '%s@%s'".formatted(volume.name(), name)));

@@ -15,6 +15,7 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -73,13 +74,15 @@ public final class Availability {
                                 !missing.contains(tables.locations().require(mirror).device())));
     }
 
+    /** Returns the in-sync mirrors of an extent that are online, and not rolled back. */
+    public static List<MirrorId> online(TablesView tables, ExtentRow extent) {
+        return extent.current().stream().filter(mirror -> isOnline(tables, mirror)).toList();
+    }
+
     /** Whether every extent of a volume has in-sync mirrors online on two servers. */
     public static boolean hasSecondCopy(TablesView tables, VolumeRow volume) {
-        return volume.extents().stream()
-                .map(id ->
-                        tables.extents().require(id).current().stream()
-                                .filter(mirror -> isOnline(tables, mirror)))
-                .allMatch(online -> copies(tables, online) > 1);
+        return Views.extents(tables, volume)
+                .allMatch(extent -> copies(tables, online(tables, extent).stream()) > 1);
     }
 
     /** Whether writes to an extent wait until another of its mirrors is in sync. */
@@ -108,16 +111,14 @@ public final class Availability {
         return SlowDeviceLimits.allowKeepingOut(
                 volume.policy(),
                 extent,
-                copies(
-                        tables,
-                        extent.current().stream()
-                                .filter(other ->
-                                        has(other)
-                                                && !isAvoided(other)
-                                                && !tables.servers()
-                                                        .require(Views.serverOf(tables, other))
-                                                        .inMaintenance())),
+                copies(tables, extent.current().stream().filter(this::isPreferred)),
                 FlattenRule.mustCopy(tables, volume));
+    }
+
+    private boolean isPreferred(MirrorId mirror) {
+        return has(mirror)
+                && !isAvoided(mirror)
+                && !tables.servers().require(Views.serverOf(tables, mirror)).inMaintenance();
     }
 
     private boolean isAvoided(MirrorId mirror) {

@@ -85,8 +85,7 @@ public final class MirrorStates {
             return false;
         }
         ExtentRow extent = tables.extents().require(tables.locations().require(mirror).extent());
-        List<MirrorId> members =
-                members(extent).reachable().stream().map(LocationRow::mirror).toList();
+        List<MirrorId> members = reachable(extent);
         return members.contains(mirror) && damage.isWorseThanAny(mirror, members);
     }
 
@@ -133,5 +132,10 @@ public final class MirrorStates {
 
     public ExtentMembers members(ExtentRow extent) {
         return ExtentMembers.of(extent, mirror -> tables.locations().require(mirror), this::of);
+    }
+
+    /** Returns the reachable in-sync mirrors of an extent. */
+    public List<MirrorId> reachable(ExtentRow extent) {
+        return members(extent).reachable().stream().map(LocationRow::mirror).toList();
     }
 }

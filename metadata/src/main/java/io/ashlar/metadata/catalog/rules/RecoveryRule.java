@@ -18,11 +18,6 @@ public final class RecoveryRule {
 
     private RecoveryRule() {}
 
-    /** Whether no in-sync mirror of the extent is reachable, other than rolled-back ones. */
-    public static boolean isUnavailable(TablesView tables, ExtentRow extent) {
-        return extent.current().stream().noneMatch(m -> Availability.isOnline(tables, m));
-    }
-
     /**
      * Returns the reachable mirrors of the unavailable extents that have ever been served, in the
      * order of the extents.

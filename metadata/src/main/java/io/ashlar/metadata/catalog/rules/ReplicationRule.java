@@ -41,14 +41,18 @@ public final class ReplicationRule {
                 .flatMap(entry -> tables.table(Schema.REPLICATIONS).get(entry.group()));
     }
 
+    /** Returns a volume's group, if that refuses clients. */
+    public static Optional<ReplicationRow> fencing(TablesView tables, VolumeId volume) {
+        return groupOf(tables, volume).filter(row -> row.state().role() != GroupRole.PRIMARY);
+    }
+
     public static List<VolumeRow> volumes(TablesView tables, ReplicationRow row) {
         return row.volumes().stream().flatMap(id -> tables.volumes().get(id).stream()).toList();
     }
 
     public static List<ExtentRow> extents(TablesView tables, ReplicationRow row) {
         return volumes(tables, row).stream()
-                .flatMap(volume -> volume.extents().stream())
-                .map(id -> tables.extents().require(id))
+                .flatMap(volume -> Views.extents(tables, volume))
                 .toList();
     }
 
@@ -147,8 +151,7 @@ public final class ReplicationRule {
 
     /** Returns the reason why clients cannot use a volume, if its group is not the primary. */
     public static Optional<String> fenced(TablesView tables, VolumeId volume) {
-        return groupOf(tables, volume)
-                .filter(row -> row.state().role() != GroupRole.PRIMARY)
+        return fencing(tables, volume)
                 .map(row ->
                         "volume '%s' is not the primary of replication group '%s': use one of its snapshots, or run 'ashlar replication promote %s'"
                                 .formatted(Views.name(tables, volume), row.name(), row.name()));
@@ -160,11 +163,7 @@ public final class ReplicationRule {
      */
     public static boolean pauses(TablesView tables, List<VolumeId> volumes) {
         return !volumes.isEmpty()
-                && volumes.stream()
-                        .allMatch(id ->
-                                groupOf(tables, id)
-                                        .filter(row -> row.state().role() != GroupRole.PRIMARY)
-                                        .isPresent());
+                && volumes.stream().allMatch(id -> fencing(tables, id).isPresent());
     }
 
     /** Whether a volume is a replica that no runner has attached by its name. */

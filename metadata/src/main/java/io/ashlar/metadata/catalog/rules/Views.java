@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotKey;
@@ -84,11 +85,15 @@ public final class Views {
      */
     private static List<ExtentCut> originCuts(
             TablesView tables, VolumeRow volume, List<SnapshotRow> snapshots) {
-        return volume.parent()
-                .or(() -> snapshots.stream().flatMap(row -> row.origin().stream()).findFirst())
+        return parent(volume, snapshots)
                 .flatMap(origin -> tables.snapshots().get(origin.key()))
                 .map(SnapshotRow::cuts)
                 .orElse(List.of());
+    }
+
+    static Optional<Origin> parent(VolumeRow volume, List<SnapshotRow> snapshots) {
+        return volume.parent()
+                .or(() -> snapshots.stream().flatMap(row -> row.origin().stream()).findFirst());
     }
 
     /** Finds a server, or refuses the request. */
@@ -180,6 +185,13 @@ public final class Views {
     /** Returns the snapshots of a volume that are not deleted. */
     public static List<SnapshotRow> namedSnapshots(TablesView tables, VolumeId volume) {
         return snapshots(tables, volume).stream().filter(row -> !row.deleted()).toList();
+    }
+
+    public static Optional<SnapshotRow> namedSnapshot(
+            TablesView tables, VolumeId volume, String name) {
+        return namedSnapshots(tables, volume).stream()
+                .filter(row -> row.name().equals(name))
+                .findFirst();
     }
 
     /**

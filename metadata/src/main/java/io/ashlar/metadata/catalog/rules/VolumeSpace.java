@@ -44,8 +44,7 @@ public final class VolumeSpace {
      * older snapshots.
      */
     public Optional<Origin> parent() {
-        return row.parent()
-                .or(() -> snapshots.stream().flatMap(each -> each.origin().stream()).findFirst());
+        return Views.parent(row, snapshots);
     }
 
     /** Whether the space of every extent is known. */

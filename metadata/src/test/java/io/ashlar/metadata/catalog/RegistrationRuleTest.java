@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class AddressRuleTest {
+class RegistrationRuleTest {
 
     private static final GroupState ELSEWHERE =
             new GroupState(
