@@ -223,7 +223,7 @@ public final class ClusterWatch {
                         StatusReport.of(status),
                         ServersReport.of(servers),
                         new ExplainReport(overview.troubles(), overview.unexplained()),
-                        events(overview.cluster().history().news()),
+                        events(overview.cluster().history()),
                         TopReport.of(servers.reports().values()),
                         found.counts(),
                         OutagesReport.ask(metadata, status));

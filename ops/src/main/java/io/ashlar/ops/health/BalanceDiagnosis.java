@@ -37,31 +37,28 @@ final class BalanceDiagnosis {
                                     + ".",
                             ""));
         }
-        for (DeviceRow device : cluster.devices().values()) {
-            long mirrors = cluster.mirrors(device.id());
-            if (device.draining()) {
-                findings.add(
-                        new Finding(
-                                Urgency.NOTICE,
-                                "the device %s of %s is being drained; %s left"
-                                        .formatted(
-                                                device.path(),
-                                                device.server(),
-                                                Count.of(mirrors, "mirror")),
-                                "an operator requested the drain",
-                                mirrors == 0
-                                        ? "It is empty and may be taken out of the server."
-                                        : "Its mirrors move to other devices while their extents are healthy.",
-                                mirrors == 0 && cluster.online(device.id())
-                                        ? DeviceAdvice.drained(
-                                                device.server(), device.id(), cluster)
-                                        : Advice.NONE));
-            }
-        }
+        cluster.devices().values().stream()
+                .filter(DeviceRow::draining)
+                .forEach(device -> findings.add(drain(device, cluster)));
         balance.problems().forEach(problem -> findings.add(ProblemFindings.finding(problem)));
         return findings.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Explanation.of("balancer", findings));
+    }
+
+    private static Finding drain(DeviceRow device, ClusterTables cluster) {
+        long mirrors = cluster.mirrors(device.id());
+        return new Finding(
+                Urgency.NOTICE,
+                "the device %s of %s is being drained; %s left"
+                        .formatted(device.path(), device.server(), Count.of(mirrors, "mirror")),
+                "an operator requested the drain",
+                mirrors == 0
+                        ? "It is empty and may be taken out of the server."
+                        : "Its mirrors move to other devices while their extents are healthy.",
+                mirrors == 0 && cluster.online(device.id())
+                        ? DeviceAdvice.drained(device.server(), device.id(), cluster)
+                        : Advice.NONE);
     }
 
     private static String why(MirrorMove.Reason reason) {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Writes the finding for each cause that affects a volume. */
@@ -283,21 +284,17 @@ final class CauseFindings {
         if (stopped) {
             return "Restart " + server + ". " + lastResort();
         }
-        if (condition.usable() == 0 && !hasInSyncMirror(server)) {
+        if (condition.usable() == 0 && !hasMirror(server, ExtentRow::current)) {
             return "Restarting it does not unblock I/O: its mirror is stale.";
         }
         return "Restart "
                 + server
                 + ". Only the blocks that changed are resynced."
-                + (condition.usable() == 0 || isRetiring(server) || hasSpareServer()
+                + (condition.usable() == 0
+                                || hasMirror(server, ExtentRow::retiring)
+                                || hasSpareServer()
                         ? ""
                         : " If it is permanently lost, add a server.");
-    }
-
-    private boolean hasInSyncMirror(ServerId server) {
-        return view.extents().stream()
-                .flatMap(extent -> extent.current().stream())
-                .anyMatch(mirror -> causes.location(mirror).server().equals(server));
     }
 
     private static String missing(ServerId server, boolean stopped) {
@@ -378,9 +375,9 @@ final class CauseFindings {
                 .anyMatch(mirror -> causes.location(mirror).server().equals(server));
     }
 
-    private boolean isRetiring(ServerId server) {
+    private boolean hasMirror(ServerId server, Function<ExtentRow, List<MirrorId>> among) {
         return view.extents().stream()
-                .flatMap(extent -> extent.retiring().stream())
+                .flatMap(extent -> among.apply(extent).stream())
                 .anyMatch(mirror -> causes.location(mirror).server().equals(server));
     }
 
@@ -392,7 +389,7 @@ final class CauseFindings {
                 && !cluster.inMaintenance(gone)) {
             return "The mirror is not rebuilt completely until there is enough free space.";
         }
-        if (isRetiring(gone)) {
+        if (hasMirror(gone, ExtentRow::retiring)) {
             return "A replacement mirror is being built on another server.";
         }
         if (cluster.inMaintenance(gone)) {
@@ -426,7 +423,7 @@ final class CauseFindings {
     }
 
     private String left() {
-        return Progress.of(cluster.reports(), Set.of(view.volume().name())).sentence();
+        return Progress.of(cluster.reports(), Set.of(view.volume().name()));
     }
 
     private String copying(ServerId target) {

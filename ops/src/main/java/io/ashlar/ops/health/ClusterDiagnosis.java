@@ -87,7 +87,7 @@ final class ClusterDiagnosis {
                                 finding.what(),
                                 finding.why(),
                                 "Its mirrors are resyncing from the in-sync mirrors."
-                                        + Progress.of(cluster.reports(), volumes).sentence(),
+                                        + Progress.of(cluster.reports(), volumes),
                                 finding.advice())
                         .since(finding.sinceMillis());
     }

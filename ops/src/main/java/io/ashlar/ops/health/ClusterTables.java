@@ -10,6 +10,8 @@ import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.NewsKind;
+import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerReport;
@@ -38,17 +40,23 @@ public record ClusterTables(
         ClusterSettings settings,
         List<Problem> problems,
         Collection<ServerReport> reports,
-        History history) {
+        List<NewsRow> history) {
+    /** The number of recent events that are searched for start times. */
+    private static final int RECENT_EVENTS = 1000;
 
     /** Queries what the diagnosis of a single volume or server needs. */
     public static ClusterTables ask(MetadataClient metadata) {
         return of(
+                metadata,
                 metadata.serverDetails(),
-                metadata.ask(new Query.ShowStatus(), Answer.Status.class),
-                History.ask(metadata));
+                metadata.ask(new Query.ShowStatus(), Answer.Status.class));
     }
 
-    static ClusterTables of(Answer.Servers answer, Answer.Status status, History history) {
+    /**
+     * Adds the recent events to these answers. A refusal of that query only costs the start times.
+     */
+    static ClusterTables of(MetadataClient metadata, Answer.Servers answer, Answer.Status status) {
+        Answer news = metadata.ask(new Query.ReadNews(-RECENT_EVENTS, RECENT_EVENTS));
         Map<ServerId, ServerRow> servers = new LinkedHashMap<>();
         answer.servers().forEach(row -> servers.put(row.id(), row));
         Map<DeviceId, DeviceRow> devices = new LinkedHashMap<>();
@@ -65,12 +73,44 @@ public record ClusterTables(
                 status.settings(),
                 status.problems(),
                 answer.reports().values(),
-                history);
+                news instanceof Answer.News recent ? recent.rows() : List.of());
     }
 
     /** When a cause began for a volume, or for any if the name is empty; in ms since 1970. */
     Optional<Long> since(Cause cause, String volume) {
-        return history.since(cause, volume, this);
+        return switch (cause) {
+            case Cause.ServerGone(ServerId server) -> last(NewsKind.SERVER_GONE, server, "", "");
+            case Cause.DeviceFailed(ServerId server, var device) ->
+                    last(NewsKind.DEVICE_FAILED, server, path(device), "");
+            case Cause.DeviceSlow(ServerId server, var device) ->
+                    last(NewsKind.DEVICE_SLOW, server, path(device), "");
+            case Cause.KeptOut(ServerId server, _) ->
+                    last(NewsKind.MIRROR_LEFT, server, "", volume);
+            case Cause.Behind(ServerId server) -> last(NewsKind.MIRROR_LEFT, server, "", volume);
+            case Cause.RolledBack(ServerId server) ->
+                    last(NewsKind.DEVICE_ROLLED_BACK, server, "", "");
+            case Cause.Leaving(ServerId server) -> last(NewsKind.SERVER_DRAINING, server, "", "");
+            case Cause.NoPlace(),
+                    Cause.Suspect(_),
+                    Cause.Damaged(_),
+                    Cause.CutOff(_),
+                    Cause.DeviceHung(_),
+                    Cause.OfVolume(_, _, _),
+                    Cause.DeviceFull(_, _),
+                    Cause.Locked(_),
+                    Cause.TooFewCopies() ->
+                    Optional.empty();
+        };
+    }
+
+    /** The time of the newest matching event. An empty string matches any value. */
+    private Optional<Long> last(NewsKind kind, ServerId server, String other, String volume) {
+        return history.reversed().stream()
+                .filter(row -> row.kind() == kind && row.server().equals(server.name()))
+                .filter(row -> other.isEmpty() || row.other().equals(other))
+                .filter(row -> volume.isEmpty() || row.volume().equals(volume))
+                .map(NewsRow::atMillis)
+                .findFirst();
     }
 
     /** A copy with these problems. */

@@ -40,16 +40,7 @@ final class DataDiagnosis {
                     fault.subject().isEmpty()
                             ? List.of()
                             : ProblemFindings.ofVolume(List.of(fault.asUnreadable(volume)), volume);
-            case REWRITE ->
-                    List.of(
-                            cluster.problem(ProblemKind.REWRITE_INTERRUPTED, volume).isPresent()
-                                    ? ProblemFindings.interrupted(volume, "its " + fault.subject())
-                                    : new Finding(
-                                            Urgency.NOTICE,
-                                            "it is being rewritten, and cannot be attached",
-                                            "its " + fault.subject() + " is running",
-                                            "It can be used when that has ended.",
-                                            ""));
+            case REWRITE -> List.of(rewrite(volume, "its " + fault.subject(), cluster));
             case NO_PRIMARY ->
                     List.of(
                             new Finding(
@@ -76,6 +67,17 @@ final class DataDiagnosis {
                                     fault.remedy(volume).asSentence()));
             default -> List.of();
         };
+    }
+
+    private static Finding rewrite(String volume, String what, ClusterTables cluster) {
+        return cluster.problem(ProblemKind.REWRITE_INTERRUPTED, volume).isPresent()
+                ? ProblemFindings.interrupted(volume, what)
+                : new Finding(
+                        Urgency.NOTICE,
+                        "it is being rewritten, and cannot be attached",
+                        what + " is running",
+                        "It can be used when that has ended.",
+                        "");
     }
 
     /**

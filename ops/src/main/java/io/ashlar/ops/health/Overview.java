@@ -59,7 +59,7 @@ public record Overview(ClusterTables cluster, List<Explanation> troubles, long u
         List<VolumeId> degraded = volumes.byUrgency(status);
         List<ExaminedVolume> examined =
                 ExaminedVolume.ask(metadata, degraded.stream().limit(MAX_EXAMINED).toList());
-        ClusterTables cluster = ClusterTables.of(servers, status, History.ask(metadata));
+        ClusterTables cluster = ClusterTables.of(metadata, servers, status);
         Optional<Answer.Balance> balancer = BalanceSummary.ask(metadata);
         Optional<Explanation> group = GroupDiagnosis.of(status.peers(), peers.get());
         // The peers' own answers say more than the leader knows of them.

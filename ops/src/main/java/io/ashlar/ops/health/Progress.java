@@ -8,16 +8,15 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
 
-/**
- * The progress of resyncs.
- *
- * @param leftBytes bytes still to copy
- * @param copiedBytes bytes copied per second
- */
-record Progress(long leftBytes, long copiedBytes) {
+/** Describes the progress of resyncs. */
+final class Progress {
+    private Progress() {}
 
-    /** Sums the progress that the coordinators of these volumes have reported. */
-    static Progress of(Collection<ServerReport> reports, Set<String> volumes) {
+    /**
+     * Returns what the coordinators of these volumes have yet to copy, as a sentence with a leading
+     * space; empty if nothing remains.
+     */
+    static String of(Collection<ServerReport> reports, Set<String> volumes) {
         long left = 0;
         long copied = 0;
         for (ServerReport report : reports) {
@@ -28,21 +27,11 @@ record Progress(long leftBytes, long copiedBytes) {
                 }
             }
         }
-        return new Progress(left, copied);
-    }
-
-    /**
-     * Formats the remaining bytes and time as a sentence with a leading space; empty if nothing
-     * remains to copy.
-     */
-    String sentence() {
-        if (leftBytes == 0) {
+        if (left == 0) {
             return "";
         }
-        String left = " " + new ByteSize(leftBytes) + " left to copy";
-        return copiedBytes == 0
-                ? left + "."
-                : left + ", about " + time(leftBytes / copiedBytes) + " at this rate.";
+        String time = copied == 0 ? "" : ", about " + time(left / copied) + " at this rate";
+        return " " + new ByteSize(left) + " left to copy" + time + ".";
     }
 
     private static String time(long seconds) {
