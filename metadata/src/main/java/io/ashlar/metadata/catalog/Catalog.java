@@ -108,8 +108,12 @@ public final class Catalog implements MetadataClient {
     private GroupState group() {
         long nowMillis = clock.getAsLong();
         reachability.pollPaths(tables, nowMillis * 1_000_000);
-        Map<ServerId, ServerReport> reports =
-                kubernetes.addTo(reachability.reports(tables), nowMillis * 1_000_000);
+        Map<ServerId, ServerReport> reports = reachability.reports(tables);
+        LeaderView.Findings findings =
+                new LeaderView.Findings(
+                        reachability.impairments(tables),
+                        List.of(),
+                        kubernetes.current(nowMillis * 1_000_000));
         return new GroupState(
                 List.of(PEER),
                 "catalog",
@@ -120,7 +124,7 @@ public final class Catalog implements MetadataClient {
                                 Reachability.cutOff(tables, reports),
                                 Map.of(PEER, ClusterVersion.LATEST.level()),
                                 nowMillis)
-                        .withImpairments(reachability.impairments(tables)));
+                        .with(findings));
     }
 
     /** Returns the current tables, for invariant checks. */

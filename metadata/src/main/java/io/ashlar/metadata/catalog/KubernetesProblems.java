@@ -1,13 +1,10 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.Utf8;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,18 +32,7 @@ public final class KubernetesProblems {
         reporters.put(report.reporter(), new Heard(now, report.problems()));
     }
 
-    /** Returns these reports of servers, with the current problems in each. */
-    public Map<ServerId, ServerReport> addTo(Map<ServerId, ServerReport> reports, long now) {
-        List<Problem> problems = current(now);
-        if (problems.isEmpty()) {
-            return reports;
-        }
-        Map<ServerId, ServerReport> added = new HashMap<>(reports);
-        added.replaceAll((_, report) -> report.withLoad(report.load().withKubernetes(problems)));
-        return added;
-    }
-
-    synchronized List<Problem> current(long now) {
+    public synchronized List<Problem> current(long now) {
         reporters.values().removeIf(heard -> now - heard.at() > KEEP_NANOS);
         return KINDS.stream().flatMap(this::ofKind).toList();
     }

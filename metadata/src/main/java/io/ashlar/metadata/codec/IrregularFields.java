@@ -3,7 +3,6 @@ package io.ashlar.metadata.codec;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeviceGeneration;
-import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.ServerLoad;
@@ -17,7 +16,6 @@ import io.ashlar.metadata.proto.Rows;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -87,8 +85,7 @@ final class IrregularFields {
                     "ServerLoad.paths",
                     "ServerLoad.sizes" ->
                     Optional.of(Optional.empty());
-            case "ServerLoad.impairments" -> Optional.of(Impairments.NONE);
-            case "ServerLoad.kubernetes", "ServerLoad.stalled" -> Optional.of(List.of());
+
             default -> Optional.empty();
         };
     }

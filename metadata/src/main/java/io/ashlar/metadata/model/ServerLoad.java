@@ -15,8 +15,6 @@ import java.util.Optional;
  * @param unreadable the data that blocks its copies, in at most {@link #MAX_UNREADABLE} ranges
  * @param demand its background work that needs space
  * @param check what it has found by comparing its mirrors with the tables
- * @param stalled the copies that the leader has found to be stalled. The leader adds them to its
- *     own copy of the report, so they are never encoded
  * @param sizes the space of all its mirrors. It is never sent: the leader adds it from the server's
  *     size reports
  * @param growth the rate at which each of its devices fills, where it is known
@@ -30,10 +28,6 @@ import java.util.Optional;
  * @param probes what it has measured of its links and processors
  * @param clients its clients. They are never sent: the leader adds them from the server's last
  *     report of clients
- * @param impairments the impaired parts of the whole cluster. They are never sent: the leader adds
- *     them from all servers' probes
- * @param kubernetes the problems that the CSI driver has found. They are never sent: the leader
- *     adds them from the driver's reports
  */
 public record ServerLoad(
         List<DeviceLatency> devices,
@@ -42,7 +36,6 @@ public record ServerLoad(
         List<UnreadableRange> unreadable,
         SpaceDemand demand,
         Optional<MirrorCheck> check,
-        List<StalledCopy> stalled,
         Optional<KnownSizes> sizes,
         List<DeviceGrowth> growth,
         Optional<DeviceChecks> deviceChecks,
@@ -52,9 +45,7 @@ public record ServerLoad(
         HostKeyStatus hostKeys,
         boolean nvmeOpen,
         Optional<ProbeReport> probes,
-        Optional<List<AttachedClient>> clients,
-        Impairments impairments,
-        List<Problem> kubernetes) {
+        Optional<List<AttachedClient>> clients) {
 
     /** The maximum number of mirrors in a report, which bounds the size of a heartbeat. */
     public static final int MAX_MIRRORS = 256;
@@ -71,7 +62,6 @@ public record ServerLoad(
                     List.of(),
                     SpaceDemand.NONE,
                     Optional.empty(),
-                    List.of(),
                     Optional.empty(),
                     List.of(),
                     Optional.empty(),
@@ -81,9 +71,7 @@ public record ServerLoad(
                     HostKeyStatus.NONE,
                     false,
                     Optional.empty(),
-                    Optional.empty(),
-                    Impairments.NONE,
-                    List.of());
+                    Optional.empty());
 
     /**
      * The requests that a device has completed since the previous report.
@@ -102,9 +90,8 @@ public record ServerLoad(
         devices = List.copyOf(devices);
         mirrors = List.copyOf(mirrors);
         unreadable = List.copyOf(unreadable);
-        stalled = List.copyOf(stalled);
+
         growth = List.copyOf(growth);
-        kubernetes = List.copyOf(kubernetes);
     }
 
     /** Returns a copy with these latencies. */
@@ -135,11 +122,6 @@ public record ServerLoad(
     /** Returns a copy with this check. */
     public ServerLoad withCheck(MirrorCheck next) {
         return copy().with(ServerLoad::check, Optional.of(next)).build();
-    }
-
-    /** Returns a copy with these stalled copies. */
-    public ServerLoad withStalled(List<StalledCopy> next) {
-        return copy().with(ServerLoad::stalled, next).build();
     }
 
     /** Returns a copy with these sizes. */
@@ -190,16 +172,6 @@ public record ServerLoad(
     /** Returns a copy with these clients. */
     public ServerLoad withClients(List<AttachedClient> next) {
         return copy().with(ServerLoad::clients, Optional.of(next)).build();
-    }
-
-    /** Returns a copy with these impairments. */
-    public ServerLoad withImpairments(Impairments next) {
-        return copy().with(ServerLoad::impairments, next).build();
-    }
-
-    /** Returns a copy with these problems in Kubernetes. */
-    public ServerLoad withKubernetes(List<Problem> next) {
-        return copy().with(ServerLoad::kubernetes, next).build();
     }
 
     private Copy<ServerLoad> copy() {

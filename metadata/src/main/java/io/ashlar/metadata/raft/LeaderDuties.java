@@ -581,14 +581,15 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                     }
                 });
         reachability.pollPaths(view, now);
-        Map<ServerId, ServerReport> reports =
-                kubernetes.addTo(copies.addTo(reachability.reports(view)), now);
+        Map<ServerId, ServerReport> reports = reachability.reports(view);
         return LeaderView.of(
                         reports,
                         Reachability.cutOff(view, reports),
                         known,
                         System.currentTimeMillis())
-                .withImpairments(impairments(view));
+                .with(
+                        new LeaderView.Findings(
+                                impairments(view), copies.stalled(), kubernetes.current(now)));
     }
 
     private Impairments impairments(TablesView view) {

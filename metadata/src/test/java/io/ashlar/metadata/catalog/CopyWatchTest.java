@@ -19,6 +19,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.periodic.CopyWatch;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.RewriteSource;
@@ -60,7 +61,9 @@ class CopyWatchTest extends CatalogFixture {
 
     private List<String> stalledAt(long now) {
         watch.poll(tables, observed(reports), now);
-        return Reader.problems(tables, observed(watch.addTo(reports))).stream()
+        LeaderView.Findings found =
+                new LeaderView.Findings(Impairments.NONE, watch.stalled(), List.of());
+        return Reader.problems(tables, observed(reports).with(found)).stream()
                 .filter(problem -> problem.kind().equals(ProblemKind.COPY_STALLED.id()))
                 .map(Problem::message)
                 .toList();

@@ -10,7 +10,6 @@ import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.HostKeyStatus;
-import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SpaceDemand;
@@ -80,7 +79,6 @@ class PlacementFieldsTest {
                                 List.of(new UnreadableRange(new VolumeId(8), 9, 10, true)),
                                 SpaceDemand.NONE,
                                 Optional.empty(),
-                                List.of(),
                                 Optional.empty(),
                                 List.of(),
                                 Optional.empty(),
@@ -90,9 +88,7 @@ class PlacementFieldsTest {
                                 HostKeyStatus.NONE,
                                 false,
                                 Optional.empty(),
-                                Optional.empty(),
-                                Impairments.NONE,
-                                List.of()));
+                                Optional.empty()));
         String golden =
                 "22310a1c"
                         + DEVICE_ID

@@ -28,6 +28,7 @@ import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.StalledCopy;
 import io.ashlar.metadata.model.VolumeView;
 import java.io.IOException;
 import java.net.Socket;
@@ -74,6 +75,9 @@ public final class FakeSite implements MetadataClient {
     public final Set<String> peersDown = new HashSet<>();
 
     public final Set<String> slowPeers = new HashSet<>();
+
+    /** The copies that the leader has found to be stalled. */
+    public final List<StalledCopy> stalled = new ArrayList<>();
 
     /** The bytes in each mirror of a volume. */
     private final Map<VolumeId, Long> written = new HashMap<>();
@@ -290,8 +294,12 @@ public final class FakeSite implements MetadataClient {
                 0,
                 Duration.ofSeconds(2),
                 LeaderView.of(reports, Reachability.cutOff(catalog.tables(), reports), levels, now)
-                        .withImpairments(
-                                heard.impairments(catalog.tables()).withSlowPeers(slowPeers)));
+                        .with(
+                                new LeaderView.Findings(
+                                        heard.impairments(catalog.tables())
+                                                .withSlowPeers(slowPeers),
+                                        stalled,
+                                        List.of())));
     }
 
     @Override

@@ -160,7 +160,7 @@ public final class Problems {
                             "the mapping tables were rebuilt without their schedules, so no snapshots or backups are made: create the schedules, selectors, replication groups and notification receivers again, then run 'ashlar settings --balancer on'"));
         }
         problems.addAll(new HostHealth(tables, leader).problems());
-        leader.loads().findAny().ifPresent(load -> problems.addAll(load.kubernetes()));
+        problems.addAll(leader.findings().kubernetes());
         problems.removeIf(problem -> DrillVolume.isName(problem.subject()));
         return problems;
     }

@@ -30,8 +30,7 @@ final class StalledCopies {
 
     /** Returns the problems, sorted by volume name. It omits copies that have ended since. */
     static List<Problem> find(TablesView tables, LeaderView leader) {
-        return leader.loads()
-                .flatMap(load -> load.stalled().stream())
+        return leader.findings().stalled().stream()
                 .flatMap(copy ->
                         tables
                                 .volumes()

@@ -45,7 +45,7 @@ public final class CopyWatch {
     private final NavigableMap<ExtentId, Pending> pending = new TreeMap<>();
     private final NavigableMap<ExtentId, Pending> stalled = new TreeMap<>();
     private final Map<ServerId, Long> advancedAt = new HashMap<>();
-    private Map<ServerId, List<StalledCopy>> reported = Map.of();
+
     private Map<VolumeId, Long> sourcePositions = Map.of();
     private ExtentId next = FIRST;
 
@@ -54,7 +54,7 @@ public final class CopyWatch {
         pending.clear();
         stalled.clear();
         advancedAt.clear();
-        reported = Map.of();
+
         next = FIRST;
     }
 
@@ -90,7 +90,6 @@ public final class CopyWatch {
             }
         }
         next = end.equals(LAST) ? FIRST : end;
-        reported = byServer(leader.reports().keySet());
     }
 
     /**
@@ -207,34 +206,13 @@ public final class CopyWatch {
                 .toList();
     }
 
-    /** Assigns one copy of each volume to a live server, preferably one of its own. */
-    private Map<ServerId, List<StalledCopy>> byServer(Set<ServerId> live) {
-        Map<ServerId, List<StalledCopy>> found = new HashMap<>();
+    /** Returns one stalled copy of each of the first volumes that have one. */
+    public List<StalledCopy> stalled() {
         Set<VolumeId> volumes = new HashSet<>();
-        for (Pending extent : stalled.values()) {
-            StalledCopy copy = extent.copies.getFirst();
-            if (volumes.size() == MAX_REPORTED_VOLUMES) {
-                break;
-            }
-            if (volumes.add(copy.volume())) {
-                Stream.concat(extent.servers.stream().filter(live::contains), live.stream())
-                        .findFirst()
-                        .ifPresent(server ->
-                                found.computeIfAbsent(server, _ -> new ArrayList<>()).add(copy));
-            }
-        }
-        return found;
-    }
-
-    /** Returns the servers' reports, with the stalled copies added. */
-    public Map<ServerId, ServerReport> addTo(Map<ServerId, ServerReport> reports) {
-        if (reported.isEmpty()) {
-            return reports;
-        }
-        Map<ServerId, ServerReport> all = new HashMap<>(reports);
-        reported.forEach((server, copies) ->
-                all.computeIfPresent(
-                        server, (_, report) -> report.withLoad(report.load().withStalled(copies))));
-        return all;
+        return stalled.values().stream()
+                .map(extent -> extent.copies.getFirst())
+                .filter(copy -> volumes.add(copy.volume()))
+                .limit(MAX_REPORTED_VOLUMES)
+                .toList();
     }
 }

@@ -5,9 +5,11 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.Impairments;
+import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SpaceDemand;
+import io.ashlar.metadata.model.StalledCopy;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.table.TablesView;
 import java.util.HashMap;
@@ -29,7 +31,7 @@ import java.util.stream.Stream;
  *     been applied yet
  * @param nowMillis the leader's clock at its last check, in ms since 1970; 0 before the first
  * @param clockMillis the leader's clock now, in ms since 1970
- * @param impairments the servers and metadata peers that work much worse than the others
+ * @param findings what the leader has concluded from all reports
  */
 public record LeaderView(
         List<String> peers,
@@ -39,7 +41,19 @@ public record LeaderView(
         Map<DeviceId, Usage> inFlight,
         long nowMillis,
         long clockMillis,
-        Impairments impairments) {
+        Findings findings) {
+    /**
+     * Faults that no single server reports.
+     *
+     * @param impairments the servers and metadata peers that work much worse than the others
+     * @param stalled the copies that no longer advance
+     * @param kubernetes the problems that the CSI driver has found
+     */
+    public record Findings(
+            Impairments impairments, List<StalledCopy> stalled, List<Problem> kubernetes) {
+        public static final Findings NONE = new Findings(Impairments.NONE, List.of(), List.of());
+    }
+
     /** The view of a newly elected leader. */
     public static final LeaderView NOTHING = of(Map.of(), Set.of(), Map.of(), 0);
 
@@ -57,23 +71,27 @@ public record LeaderView(
                 Map.of(),
                 nowMillis,
                 nowMillis,
-                Impairments.NONE);
+                Findings.NONE);
     }
 
-    public LeaderView withImpairments(Impairments found) {
+    public Impairments impairments() {
+        return findings.impairments;
+    }
+
+    public LeaderView with(Findings found) {
         return new LeaderView(
                 peers, levels, reports, cutOff, inFlight, nowMillis, clockMillis, found);
     }
 
     public LeaderView withInFlight(Map<DeviceId, Usage> space) {
         return new LeaderView(
-                peers, levels, reports, cutOff, space, nowMillis, clockMillis, impairments);
+                peers, levels, reports, cutOff, space, nowMillis, clockMillis, findings);
     }
 
     /** Returns the view for a request to this group, at this time of the leader's clock. */
     public LeaderView at(List<String> group, long millis) {
         return new LeaderView(
-                group, levels, reports, cutOff, inFlight, nowMillis, millis, impairments);
+                group, levels, reports, cutOff, inFlight, nowMillis, millis, findings);
     }
 
     /** Returns a server's last report, or {@link ServerReport#NONE}. */
@@ -103,7 +121,7 @@ public record LeaderView(
     /** Returns the servers and devices that coordinators should do without. */
     public Avoided avoided() {
         return new Avoided(
-                impairments.servers().keySet(),
+                impairments().servers().keySet(),
                 loads().flatMap(load -> load.demand().fileSystemFull().stream())
                         .collect(Collectors.toSet()));
     }

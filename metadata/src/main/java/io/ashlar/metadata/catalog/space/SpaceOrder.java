@@ -224,9 +224,7 @@ public final class SpaceOrder {
     /** Returns the devices with a retiring mirror whose replacement can be completed. */
     private Set<DeviceId> sourcesOfMoves(Availability availability) {
         Set<MirrorId> stuck = new HashSet<>(refusedCopies().toList());
-        leader.loads()
-                .flatMap(load -> load.stalled().stream())
-                .forEach(copy -> copy.target().ifPresent(stuck::add));
+        leader.findings().stalled().stream().forEach(copy -> copy.target().ifPresent(stuck::add));
         return Views.unsettled(tables, MAX_UNSETTLED).stream()
                 .map(entry -> tables.extents().require(entry.getKey()))
                 .filter(row ->

@@ -14,7 +14,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.query.LargestUsers;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.Holder;
-import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.StorageQuota;
@@ -169,16 +168,7 @@ class SpaceCliTest extends CommandRunner {
         snapshot("vm2");
         assertContains(succeeds("df"), "golden~1 (deleted) 16MiB 1 0B 8MiB 8MiB 0B -");
         Answer.Servers servers = catalog.servers();
-        LeaderView leader =
-                new LeaderView(
-                        List.of(),
-                        Map.of(),
-                        servers.reports(),
-                        Set.of(),
-                        Map.of(),
-                        0,
-                        0,
-                        Impairments.NONE);
+        LeaderView leader = LeaderView.of(servers.reports(), Set.of(), Map.of(), 0);
         String advice = LargestUsers.describe(catalog.tables(), leader, OLD);
         assertContains(advice, "frees 8MiB");
         follow(advice);

@@ -410,13 +410,10 @@ public class VolumeRemediesTest extends Remedies {
         create("base", 1);
         ashlar("snapshot create base@s");
         ashlar("snapshot clone base@s clone --mirrors 2");
-        String coordinator = site.holder("clone", 1);
         site.stop(site.holder(volume, 0));
         ashlar("volume flatten clone --no-wait");
         StalledCopy stalled = new StalledCopy(site.view("clone").volume().id(), Optional.empty());
-        site.change(
-                coordinator,
-                server -> server.copies = ServerLoad.NONE.withStalled(List.of(stalled)));
+        site.stalled.add(stalled);
         finding("explain clone", "has not advanced").perform(RESTART, site::start).assertGone();
         assertHealthy();
     }
