@@ -73,8 +73,7 @@ public final class Sessions {
         for (ServerRow row : tables.servers().rows()) {
             switch (row.state()) {
                 case ALIVE -> {
-                    // For a process that is seen for the first time, the session timeout starts
-                    // now.
+                    // The timeout of a process that is seen for the first time starts now.
                     if (now - lastHeard(row).orElseGet(() -> begin(row, now)) > termNanos) {
                         due.add(new Command.ExpireServer(row.id(), row.nonce()));
                     }

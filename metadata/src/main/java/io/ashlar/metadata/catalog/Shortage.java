@@ -44,8 +44,7 @@ public record Shortage(int extents, int moving, Set<VolumeId> degraded, Set<Volu
                             tables.extents().require(id),
                             missing);
                 });
-        // An extent that is not in the unsettled index has the required number of mirrors, all in
-        // sync.
+        // An extent outside the unsettled index has the required mirrors, all in sync.
         Map<VolumeExtent, Integer> gone = new HashMap<>();
         for (DeviceId device : missing) {
             Views.scanMirrors(tables, device, (_, at) -> gone.merge(at, 1, Integer::sum));

@@ -72,7 +72,7 @@ public final class UsageBench {
             bench.query("a page of df --prefix", new Query.ShowUsage("t-", "", "", 100));
             bench.measure(
                     "the largest users of a device",
-                    tables -> LargestUsers.of(tables, bench.group.view(), Cluster.device(1), 3));
+                    tables -> LargestUsers.describe(tables, bench.group.view(), Cluster.device(1)));
             Command create =
                     ApiCluster.newToken(
                             "t", Role.VOLUMES, "t-", Quota.NONE, new StorageQuota(1L << 60, 0, 0));

@@ -35,8 +35,7 @@ final class DataDiagnosis {
         }
         return switch (fault.kind()) {
             case UNREADABLE_BLOCK, PARENT_DAMAGED, SNAPSHOT_DAMAGED ->
-                    // Without a subject, only a blocked copy knows the block, and its problem names
-                    // it.
+                    // Without a subject, only the problem of a blocked copy names the block.
                     fault.subject().isEmpty()
                             ? List.of()
                             : ProblemFindings.ofVolume(List.of(fault.asUnreadable(volume)), volume);

@@ -92,10 +92,9 @@ final class SavedVolumeState {
         }
         switch (ScheduleChanges.put(tables, id, volume, saved.settings(), atMillis)) {
             case ScheduleRow row -> {
-                // A snapshot now would make the oldest one expire, which the user may have come
-                // back
-                // for. The rules of a time zone may differ between peers, and must not be used
-                // here.
+                // A snapshot now would make the oldest one expire, which the user may have
+                // come back for. The rules of a time zone may differ between peers, and must
+                // not be used here.
                 boolean zoned = saved.settings().calendar().isPresent();
                 tables.schedules()
                         .put(id, row.at(zoned ? atMillis : row.recurrence().latest(atMillis)));

@@ -146,8 +146,7 @@ final class Examination {
                                 copies,
                                 volume.policy().minCopies(),
                                 FailureTolerance.Limit.MIRRORS));
-        // A takeover without a trusted member needs all members, and so do reads without a whole
-        // one.
+        // A takeover without a trusted member needs all, and so do reads without a whole one.
         boolean needsAll = members.trusted().isEmpty() || whole.isEmpty();
         Set<ServerId> needed = needsAll ? ExtentMembers.servers(members.reachable()) : whole;
         reads =

@@ -48,10 +48,7 @@ public final class Planner {
 
     private static Plan dispatch(TablesView tables, LeaderView leader, Command command) {
         return switch (command) {
-            case Command.CreateVolume c ->
-                    SettingsPlans.addTo(
-                            VolumePlans.create(tables, leader, c),
-                            SettingsPlans.parse(c.settings()));
+            case Command.CreateVolume c -> VolumePlans.create(tables, leader, c);
             case Command.GrowVolume c -> VolumePlans.grow(tables, leader, c);
             case Command.ConfigureVolume c -> PolicyPlans.configure(tables, leader, c);
             case Command.PlanSnapshots c -> SnapshotPlans.plan(tables, c);
@@ -97,9 +94,7 @@ public final class Planner {
             case Command.UndeleteVolume c -> DeletionPlans.undelete(tables, leader, c);
             case Command.PurgeVolume c -> DeletionPlans.purge(tables, c);
             case Command.ChangeSettings c -> SettingsPlans.change(tables, leader, c);
-            case Command.CreateFromSource c ->
-                    SourcePlans.create(
-                            tables, leader, c, creation -> dispatch(tables, leader, creation));
+            case Command.CreateFromSource c -> SourcePlans.create(tables, leader, c);
             case Command.ClaimSource c -> SourcePlans.claim(tables, c);
             case Command.ReportSource c -> SourcePlans.report(tables, c);
             case Command.ChangeSource c -> SourcePlans.change(tables, c);

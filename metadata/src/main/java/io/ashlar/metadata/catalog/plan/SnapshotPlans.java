@@ -70,11 +70,13 @@ public final class SnapshotPlans {
             int before = others.size();
             others.removeIf(SnapshotRow::deleted);
             int deleted = before - others.size();
-            for (SnapshotRow row : rows) {
-                if (row.volume().equals(volume.id())) {
-                    refuseDuplicateInGroup(volume, together);
-                    others.add(row);
-                }
+            boolean repeated =
+                    others.addAll(
+                            rows.stream().filter(row -> row.volume().equals(volume.id())).toList());
+            if (repeated && together) {
+                throw Refusal.invalid(
+                        "volume '%s' is named twice: a group can have only one snapshot of each volume"
+                                .formatted(volume.name()));
             }
             checkFree(volume, wanted.name(), others, deleted);
             rows.add(
@@ -95,14 +97,6 @@ public final class SnapshotPlans {
                 new SnapshotGroup(
                         rows.getFirst().id(), rows.size(), SnapshotGroup.Stage.PLANNED, 0);
         return rows.stream().map(row -> row.inGroup(group)).toList();
-    }
-
-    private static void refuseDuplicateInGroup(VolumeRow volume, boolean together) {
-        if (together) {
-            throw Refusal.invalid(
-                    "volume '%s' is named twice: a group can have only one snapshot of each volume"
-                            .formatted(volume.name()));
-        }
     }
 
     /**

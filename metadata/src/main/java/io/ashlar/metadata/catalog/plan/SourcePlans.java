@@ -21,7 +21,6 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,15 +29,11 @@ final class SourcePlans {
     private SourcePlans() {}
 
     /** Adds the source to the planned creation of its volume. */
-    static Plan create(
-            TablesView tables,
-            LeaderView leader,
-            Command.CreateFromSource c,
-            Function<Command, Plan> planner) {
-        if (!(c.creation() instanceof Command.CreateVolume)) {
+    static Plan create(TablesView tables, LeaderView leader, Command.CreateFromSource c) {
+        if (!(c.creation() instanceof Command.CreateVolume volume)) {
             throw Refusal.invalid("only a new, empty volume can have an external source");
         }
-        Plan creation = planner.apply(c.creation());
+        Plan creation = VolumePlans.create(tables, leader, volume);
         if (!(creation instanceof Proposed(Event event))) {
             return creation;
         }

@@ -9,10 +9,10 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ObjectNames;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Plan.Answered;
 import io.ashlar.metadata.catalog.plan.Plan.Proposed;
+import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Placement;
@@ -53,20 +53,20 @@ final class VolumePlans {
     private VolumePlans() {}
 
     static Plan create(TablesView tables, LeaderView leader, Command.CreateVolume c) {
-        return repeated(tables, c.request(), c.name())
-                .orElseGet(() -> create(tables, leader, c, Optional.empty()));
+        Plan creation =
+                repeated(tables, c.request(), c.name())
+                        .orElseGet(() -> create(tables, leader, c, Optional.empty()));
+        return SettingsPlans.addTo(creation, SettingsPlans.parse(c.settings()));
     }
 
     /** Returns the answer to a repeated request, or empty if the request is new. */
     static Optional<Plan> repeated(TablesView tables, UUID request, String name) {
-        return tables.requests()
-                .get(request)
-                .map(id ->
-                        new Answered(
-                                Views.volume(tables, id)
-                                        .filter(view -> view.volume().live())
-                                        .<Answer>map(Answer.Volume::new)
-                                        .orElseGet(() -> deletedSince(name))));
+        Optional<VolumeId> created = tables.requests().get(request);
+        if (created.isPresent() && !JobRule.isAlive(tables, created.get())) {
+            throw Refusal.conflict(
+                    "volume '" + name + "' was created by this request and then deleted");
+        }
+        return created.map(id -> new Answered(Views.answer(tables, id)));
     }
 
     /** Plans a request that is not a repetition. */
@@ -106,12 +106,6 @@ final class VolumePlans {
                     "'%s' is reserved for the NBD clients of a renamed volume; choose another name, or see 'ashlar volume show %s'"
                             .formatted(name, name));
         }
-    }
-
-    private static Answer deletedSince(String name) {
-        return new Answer.Rejected(
-                ErrorCode.CONFLICT,
-                "volume '" + name + "' was created by this request and then deleted");
     }
 
     /** Returns the row of a volume, and refuses a deleted one and that of a drill. */

@@ -19,6 +19,7 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -37,22 +38,20 @@ public final class LargestUsers {
      */
     private static final int CANDIDATES = 4;
 
-    /** What a user is. */
-    public enum Kind {
+    /** What a user is, as a message calls it. */
+    private enum Kind {
         VOLUME,
         SNAPSHOT,
-        DELETED_PARENT
+        DELETED_VOLUME
     }
 
     /**
      * One user of a device. The bytes are those on this device.
      *
-     * @param usedBytes for a snapshot, its content, which it may share
      * @param commands what frees {@code freesBytes}. A deleted parent goes only with its clones, so
      *     its commands delete those
      */
-    public record User(
-            String name, Kind kind, long usedBytes, long freesBytes, List<String> commands) {}
+    private record User(String name, Kind kind, long freesBytes, List<String> commands) {}
 
     private final TablesView tables;
     private final SpaceAccounts accounts;
@@ -63,17 +62,17 @@ public final class LargestUsers {
     }
 
     /**
-     * Returns at most {@code limit} users, the one that frees the most first. It is empty until the
-     * device's server has reported its sizes.
+     * Returns the largest users, the one that frees the most first. It is empty until the device's
+     * server has reported its sizes.
      */
-    public static List<User> of(TablesView tables, LeaderView leader, DeviceId device, int limit) {
+    private static List<User> of(TablesView tables, LeaderView leader, DeviceId device) {
         LargestUsers users =
                 new LargestUsers(
                         tables, SpaceAccounts.on(tables, leader.reports(), List.of(device)));
         return new SpaceUsers(tables, leader)
                 .bytesByVolume(device).entrySet().stream()
                         .sorted(Map.Entry.<VolumeId, Long>comparingByValue().reversed())
-                        .limit((long) CANDIDATES * limit)
+                        .limit(CANDIDATES * NAMED)
                         .flatMap(entry -> users.of(users.accounts.volume(entry.getKey())).stream())
                         .filter(user -> user.freesBytes > 0)
                         // If a snapshot frees as much as its volume, it is the smaller loss.
@@ -82,7 +81,7 @@ public final class LargestUsers {
                                         .reversed()
                                         .thenComparing(user -> user.kind != Kind.SNAPSHOT)
                                         .thenComparing(User::name))
-                        .limit(limit)
+                        .limit(NAMED)
                         .toList();
     }
 
@@ -91,7 +90,7 @@ public final class LargestUsers {
      * them.
      */
     public static String describe(TablesView tables, LeaderView leader, DeviceId device) {
-        List<User> users = of(tables, leader, device, NAMED);
+        List<User> users = of(tables, leader, device);
         return users.isEmpty()
                 ? "its largest users are not known yet, and %s will list them"
                         .formatted(Action.SHOW_SPACE.on())
@@ -104,11 +103,7 @@ public final class LargestUsers {
     private static String describe(User user) {
         return "%s %s (%s frees %s)"
                 .formatted(
-                        switch (user.kind) {
-                            case VOLUME -> "volume";
-                            case SNAPSHOT -> "snapshot";
-                            case DELETED_PARENT -> "deleted volume";
-                        },
+                        user.kind.name().toLowerCase(Locale.ROOT).replace('_', ' '),
                         user.name,
                         Dependents.quoted(user.commands),
                         new ByteSize(user.freesBytes));
@@ -126,7 +121,6 @@ public final class LargestUsers {
                         new User(
                                 row.name() + "@" + snapshot.name(),
                                 Kind.SNAPSHOT,
-                                volume.used(false, snapshot::sameAs),
                                 new ProjectedDeletion(accounts)
                                         .snapshot(snapshot)
                                         .frees()
@@ -149,8 +143,7 @@ public final class LargestUsers {
         users.add(
                 new User(
                         Views.reference(tables, row),
-                        row.live() ? Kind.VOLUME : Kind.DELETED_PARENT,
-                        volume.used(),
+                        row.live() ? Kind.VOLUME : Kind.DELETED_VOLUME,
                         deletion.frees().orElse(0L),
                         commands.stream().distinct().toList()));
         return users;

@@ -23,8 +23,7 @@ final class Redaction {
                             "(?<=#sign-in/)[\\w-]++",
                             // NVMe secrets and keys
                             "(?:DHHC|NVMeTLSkey)-1:\\d\\d:[\\w+/=]++",
-                            // 32 bytes or more in hexadecimal or base64: keys, and lines of PEM
-                            // files
+                            // 32 bytes or more in hexadecimal or base64: keys and lines of PEM
                             "\\b\\p{XDigit}{64,}+",
                             "(?<![\\p{Alnum}+/])[\\p{Alnum}+/]{43,}+=++",
                             "(?<![\\p{Alnum}+/])[\\p{Alnum}+/]{64}(?![\\p{Alnum}+/])",
