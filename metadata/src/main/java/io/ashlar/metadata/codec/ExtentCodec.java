@@ -129,7 +129,7 @@ final class ExtentCodec {
     }
 
     /** Most lists are empty or short, so a stream would cost more than the conversion. */
-    private static <P, V> List<V> each(List<P> values, Function<P, V> convert) {
+    static <P, V> List<V> each(List<P> values, Function<P, V> convert) {
         if (values.isEmpty()) {
             return List.of();
         }

@@ -19,8 +19,12 @@ import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.RequestResult;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ServerLoad;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TableRow;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.model.replication.settings.MemberSchedule;
 import io.ashlar.metadata.proto.Events;
@@ -37,8 +41,8 @@ import java.util.function.Function;
 
 /**
  * The types that {@link RecordMapper} does not convert by name, because their released encoding is
- * irregular, or because a volume has them for each extent. A conversion is linked only when its
- * type is asked for, which keeps the start of the CLI short.
+ * irregular, or because they are converted very often. A conversion is linked only when its type is
+ * asked for, which keeps the start of the CLI short.
  */
 final class HandwrittenConversions {
 
@@ -63,6 +67,20 @@ final class HandwrittenConversions {
         }
         if (type == MasterId.class) {
             return of(MasterId.class, String.class, MasterId::toString, MasterId::parse);
+        }
+        if (type == VolumeRow.class) {
+            return of(
+                    VolumeRow.class,
+                    Rows.VolumeRow.class,
+                    VolumeCodec::encode,
+                    VolumeCodec::decode);
+        }
+        if (type == VolumePolicy.class) {
+            return of(
+                    VolumePolicy.class,
+                    Rows.Policy.class,
+                    VolumeCodec::encode,
+                    VolumeCodec::decode);
         }
         if (type == ExtentRow.class) {
             return of(
@@ -162,6 +180,20 @@ final class HandwrittenConversions {
                     Requests.MirrorsOn.class,
                     SnapshotCodec::encode,
                     SnapshotCodec::decode);
+        }
+        if (type == ServerLoad.MirrorSize.class) {
+            return of(
+                    ServerLoad.MirrorSize.class,
+                    Requests.MirrorSize.class,
+                    ReportCodec::encode,
+                    ReportCodec::decode);
+        }
+        if (type == ServerReport.VolumeUse.class) {
+            return of(
+                    ServerReport.VolumeUse.class,
+                    Requests.VolumeUse.class,
+                    ReportCodec::encode,
+                    ReportCodec::decode);
         }
         if (type == MirrorCheck.class) {
             return of(

@@ -12,7 +12,6 @@ import io.ashlar.metadata.model.SparedIds;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.proto.Requests;
-import io.ashlar.metadata.proto.Rows;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.Arrays;
@@ -37,7 +36,6 @@ final class IrregularFields {
             case "HostKeyStatus.changes" -> "HostKeyChanges";
             case "HostKeyStatus.unreadable" -> "UnreadableHostKeys";
             case "Request.request" -> "Id";
-            case "VolumePolicy.givenMinCopies" -> "MinCopies";
             default ->
                     Reflection.capitalized(component.getName())
                             + (component.getType() == Duration.class ? "Millis" : "");
@@ -49,8 +47,8 @@ final class IrregularFields {
         return switch (key(component)) {
             case "ClusterRow.settings", "Status.settings" -> Optional.of(ClusterSettings.DEFAULT);
             case "ClusterRow.spared" -> Optional.of(SparedIds.NONE);
-            case "CreateVolume.blockBytes", "VolumeRow.blockBytes" ->
-                    message == Requests.CreateVolume.class || message == Rows.VolumeRow.class
+            case "CreateVolume.blockBytes" ->
+                    message == Requests.CreateVolume.class
                             ? Optional.of(VolumeRow.DEFAULT_BLOCK_BYTES)
                             : Optional.empty();
             case "DeviceRow.generation", "OfferedDevice.generation" ->
@@ -59,8 +57,7 @@ final class IrregularFields {
             case "ServerLoad.demand" -> Optional.of(SpaceDemand.NONE);
             case "ServerRegistered.previousNonce" -> Optional.of(OptionalLong.empty());
             case "ServerReport.load" -> Optional.of(ServerLoad.NONE);
-            case "SnapshotRow.publications", "VolumeRow.publications" ->
-                    Optional.of(Publications.NONE);
+            case "SnapshotRow.publications" -> Optional.of(Publications.NONE);
             default -> Optional.empty();
         };
     }

@@ -8,6 +8,8 @@ import io.ashlar.metadata.model.MirrorCheck;
 import io.ashlar.metadata.model.MirrorContent;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.Remedy;
+import io.ashlar.metadata.model.ServerLoad.MirrorSize;
+import io.ashlar.metadata.model.ServerReport.VolumeUse;
 import io.ashlar.metadata.proto.ProblemMessages;
 import io.ashlar.metadata.proto.Requests;
 import java.util.HashMap;
@@ -16,7 +18,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Encodes and decodes the irregular parts of what servers and the leader report. */
+/**
+ * Encodes and decodes the irregular parts of what servers and the leader report, and the items of
+ * which a heartbeat has hundreds.
+ */
 final class ReportCodec {
 
     private ReportCodec() {}
@@ -46,6 +51,42 @@ final class ReportCodec {
                         .map(remedy -> RecordMapper.decode(remedy, Remedy.class))
                         .toList();
         return new Problem(p.getKind(), p.getSubject(), p.getMessage(), remedies, p.getDetail());
+    }
+
+    static Requests.MirrorSize encode(MirrorSize size) {
+        return Requests.MirrorSize.newBuilder()
+                .setMirror(size.mirror().value())
+                .setAllocatedBytes(size.allocatedBytes())
+                .build();
+    }
+
+    static MirrorSize decode(Requests.MirrorSize p) {
+        return new MirrorSize(new MirrorId(p.getMirror()), p.getAllocatedBytes());
+    }
+
+    static Requests.VolumeUse encode(VolumeUse use) {
+        return Requests.VolumeUse.newBuilder()
+                .setVolume(use.volume())
+                .setReads(use.reads())
+                .setWrites(use.writes())
+                .setReadBytes(use.readBytes())
+                .setWrittenBytes(use.writtenBytes())
+                .setWaitMicros(use.waitMicros())
+                .setCopiedBytes(use.copiedBytes())
+                .setLeftBytes(use.leftBytes())
+                .build();
+    }
+
+    static VolumeUse decode(Requests.VolumeUse p) {
+        return new VolumeUse(
+                p.getVolume(),
+                p.getReads(),
+                p.getWrites(),
+                p.getReadBytes(),
+                p.getWrittenBytes(),
+                p.getWaitMicros(),
+                p.getCopiedBytes(),
+                p.getLeftBytes());
     }
 
     static Requests.MirrorCheck encode(MirrorCheck check) {
