@@ -52,7 +52,7 @@ public final class FailoverWarnings {
         return List.of(
                 warning(
                         row.name(),
-                        "the settings, labels and schedules of group '%s' have not been copied, which needs release 0.3 on both clusters: check them with 'ashlar volume show'"
+                        "the settings, labels and schedules of group '%s' have not been copied yet: check them with 'ashlar volume show'"
                                 .formatted(row.name())));
     }
 

@@ -16,10 +16,10 @@ import java.util.stream.IntStream;
  * A replication group as its cluster shows it to the other one.
  *
  * @param count how many points the cluster has offered or received
- * @param additions see {@link ReplicationRow}; absent from earlier releases
+ * @param additions see {@link ReplicationRow}
  * @param base its newest common point with the caller
  * @param point the point that can be read now
- * @param losses empty if the cluster runs an earlier version
+ * @param losses present, like {@code additions}, in every offer that {@link HttpRemote} accepts
  */
 public record GroupOffer(
         String cluster,
@@ -65,7 +65,7 @@ public record GroupOffer(
 
     /** Returns the id of the request that has added a volume, if one has. */
     Optional<UUID> addition(int volume) {
-        List<String> ids = additions.orElse(List.of());
+        List<String> ids = additions.orElseThrow();
         int index = volume - (volumes.size() - ids.size());
         return index < 0 ? Optional.empty() : Optional.of(PeerMessages.uuid(ids.get(index)));
     }

@@ -5,6 +5,7 @@ import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.config.TrustedAuthorities;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.replication.PeerCall;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.RemoteSettings;
@@ -53,9 +54,14 @@ final class HttpRemote implements RemoteCluster, AutoCloseable {
 
     @Override
     public GroupOffer call(String group, PeerCall call) {
-        return connection.parse(
-                send(points(group), Optional.of(PeerMessages.PointRequest.of(call)), CALL_TIMEOUT),
-                GroupOffer.class);
+        byte[] answer =
+                send(points(group), Optional.of(PeerMessages.PointRequest.of(call)), CALL_TIMEOUT);
+        GroupOffer offer = connection.parse(answer, GroupOffer.class);
+        if (offer.additions().isEmpty() || offer.losses().isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.WRONG_VERSION, ClusterVersion.tooOld("remote '" + name + "'"));
+        }
+        return offer;
     }
 
     @Override

@@ -45,13 +45,14 @@ final class LossGuard {
                 .orElse(true)) {
             keep(metadata, row, newest.get(), KeptPoint.LOST_WRITES);
         }
-        if (offer.losses().filter(PrimaryLosses::unreadable).isPresent()) {
+        if (offer.losses().orElseThrow().unreadable()) {
             keep(metadata, row, newest.get(), KeptPoint.LOST_BLOCKS);
         }
     }
 
-    /** A primary of an earlier version tells no losses, but its sequence numbers may go back. */
+    /** Whether the primary's sequence numbers have gone back, or it reports a later loss. */
     private static boolean lostWrites(PointMarks common, GroupOffer offer) {
+        PrimaryLosses losses = offer.losses().orElseThrow();
         return IntStream.range(0, common.marks().size())
                 .anyMatch(volume -> {
                     List<SnapshotMark.Place> then = places(common, volume);
@@ -61,11 +62,7 @@ final class LossGuard {
                             .anyMatch(i ->
                                     i >= now.size()
                                             || now.get(i).seq() < then.get(i).seq()
-                                            || offer.losses()
-                                                    .filter(losses ->
-                                                            losses.isAfter(
-                                                                    volume, then.get(i).epoch()))
-                                                    .isPresent());
+                                            || losses.isAfter(volume, then.get(i).epoch()));
                 });
     }
 

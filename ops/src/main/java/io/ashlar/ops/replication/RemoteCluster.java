@@ -19,10 +19,7 @@ public interface RemoteCluster {
 
     GroupOffer call(String group, PeerCall call);
 
-    /**
-     * Tells the primary the replica's period, and returns the settings of its volumes. An earlier
-     * release fails with {@code WRONG_VERSION}.
-     */
+    /** Tells the primary the replica's period, and returns the settings of its volumes. */
     GroupSettings settings(String group, UUID id, Period every);
 
     /**

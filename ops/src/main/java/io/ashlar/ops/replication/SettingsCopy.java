@@ -3,19 +3,15 @@ package io.ashlar.ops.replication;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.IdentityRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
-import io.ashlar.metadata.model.replication.CommonPoint;
 import io.ashlar.metadata.model.replication.GroupRole;
-import io.ashlar.metadata.model.replication.PointMarks;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.settings.GroupSettings;
 import io.ashlar.metadata.model.replication.settings.MemberSchedule;
@@ -31,7 +27,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,24 +73,16 @@ final class SettingsCopy {
      */
     void run(RemoteCluster remote) {
         try {
-            Answer.ComparedSettings known = groups.settings(row.name());
-            Optional<GroupSettings> source =
-                    Rejections.ifSupported(
-                            () -> remote.settings(row.name(), row.id(), row.settings().every()));
-            if (source.isPresent()) {
-                copy(known, source.get());
-            } else if (known.peer().equals(GroupSettings.UNKNOWN)) {
-                copyIdentitiesFromMarks(known.own());
-            }
+            copy(
+                    groups.settings(row.name()),
+                    remote.settings(row.name(), row.id(), row.settings().every()));
         } catch (StorageException e) {
             if (e.code() == ErrorCode.FENCED
                     || (e.code() == ErrorCode.UNAVAILABLE
                             && row.state().role() == GroupRole.PROMOTING)) {
                 throw e;
             }
-            if (e.code() != ErrorCode.WRONG_VERSION) {
-                LOG.warn("cannot copy the settings of group {}: {}", row.name(), e.getMessage());
-            }
+            LOG.warn("cannot copy the settings of group {}: {}", row.name(), e.getMessage());
         }
     }
 
@@ -126,7 +113,6 @@ final class SettingsCopy {
             copyIdentity(i, member.own, wanted.identity());
             copySettings(member, previous.isEmpty());
             copyLabels(member);
-
             members.add(member);
         }
         copySchedules(known, source, members);
@@ -136,24 +122,6 @@ final class SettingsCopy {
             metadata.submit(
                     new Command.RecordPeerSettings(row.name(), row.id(), peer), Answer.Done.class);
         }
-    }
-
-    /** Every volume of an earlier release has its own identity, and its marks have its id. */
-    private void copyIdentitiesFromMarks(GroupSettings own) {
-        List<String> marks =
-                offer.point()
-                        .map(GroupOffer.OfferedPoint::marks)
-                        .or(() -> row.state().base().map(CommonPoint::remote))
-                        .map(PointMarks::marks)
-                        .orElse(List.of());
-        IntStream.range(0, Math.min(marks.size(), row.initialVolumes()))
-                .forEach(i ->
-                        SnapshotMark.parse(marks.get(i))
-                                .ifPresent(mark ->
-                                        copyIdentity(
-                                                i,
-                                                own.volumes().get(i),
-                                                offer.cluster() + ":" + mark.volume().value())));
     }
 
     /**

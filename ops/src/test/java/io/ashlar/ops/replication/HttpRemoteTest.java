@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.sun.net.httpserver.HttpServer;
+import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.metadata.model.replication.PeerCall;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.RemoteSettings;
 import java.io.IOException;
@@ -101,6 +103,24 @@ class HttpRemoteTest {
         try (HttpRemote single = remoteAt("")) {
             assertFails("a release without replication", single::groups);
         }
+    }
+
+    @Test
+    void aRemoteBeforeThePreviousReleaseIsRefusedWithTheUpgradeStep() {
+        String offer =
+                """
+                {"cluster":"a","role":"primary","generation":0,"count":0,"periodSeconds":30,
+                 "volumes":[]%s}\
+                """;
+        PeerCall call =
+                new PeerCall(new UUID(1, 1), "b", GroupRole.REPLICA, -1, PeerCall.Action.STATUS, 0);
+
+        body.set(offer.formatted("").getBytes(UTF_8));
+        assertFails("upgrade the cluster to 0.3.0 first", () -> remote.call("shop", call));
+
+        String added = ",\"additions\":[],\"losses\":{\"epochs\":[],\"unreadable\":false}";
+        body.set(offer.formatted(added).getBytes(UTF_8));
+        assertEquals("a", remote.call("shop", call).cluster());
     }
 
     @Test
