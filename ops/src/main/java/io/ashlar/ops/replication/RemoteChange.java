@@ -7,7 +7,6 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.replication.RemoteRow;
@@ -37,13 +36,9 @@ public record RemoteChange(
     private static final int MAX_TEXT = 1024;
     private static final long MIN_RATE = 64 << 10;
 
-    /** Returns a remote's settings, if it exists. */
-    public static Optional<RemoteSettings> current(MetadataClient metadata, String name) {
-        return metadata.ask(new Query.ListRemotes(), Answer.Remotes.class).rows().stream()
-                .filter(row -> row.name().equals(name))
-                .map(RemoteRow::settings)
-                .findAny();
-    }
+    /** The settings of a remote that has not been added. */
+    static final RemoteSettings UNSET =
+            new RemoteSettings(List.of(), "", "", "", 0, 0, ReplicationSettings.DEFAULT.keep());
 
     /** Adds or changes a remote. */
     public void apply(MetadataClient metadata, String name) {
@@ -53,16 +48,7 @@ public record RemoteChange(
     /** Also sets a token from {@link RemoteToken#seal}, if one is given. */
     public void apply(MetadataClient metadata, String name, Optional<String> sealedToken) {
         RemoteSettings old =
-                current(metadata, name)
-                        .orElse(
-                                new RemoteSettings(
-                                        List.of(),
-                                        "",
-                                        "",
-                                        "",
-                                        0,
-                                        0,
-                                        ReplicationSettings.DEFAULT.keep()));
+                new ReplicationGroups(metadata).remote(name).map(RemoteRow::settings).orElse(UNSET);
         RemoteSettings next =
                 new RemoteSettings(
                         urls.orElse(old.urls()).stream()

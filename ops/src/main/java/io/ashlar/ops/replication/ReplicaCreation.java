@@ -8,7 +8,6 @@ import io.ashlar.common.id.ObjectNames;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.SystemLabel;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -54,9 +53,8 @@ final class ReplicaCreation {
 
     static ReplicaCreation of(MetadataClient metadata, String name, RemoteCluster remote) {
         RemoteRow row =
-                metadata.ask(new Query.ListRemotes(), Answer.Remotes.class).rows().stream()
-                        .filter(each -> each.name().equals(name))
-                        .findAny()
+                new ReplicationGroups(metadata)
+                        .remote(name)
                         .orElseThrow(() ->
                                 new StorageException(
                                         ErrorCode.NOT_FOUND, "remote '" + name + "' was removed"));

@@ -45,8 +45,8 @@ public final class ReplicaDrill {
             Optional<String> wanted,
             String suffix,
             UUID request) {
-        ReplicationView group = new ReplicationGroups(metadata).get(name).view();
-
+        ReplicationGroups groups = new ReplicationGroups(metadata);
+        ReplicationView group = groups.get(name).view();
         List<String> points = group.state().points().stream().map(ReplicationPoint::name).toList();
         String point =
                 pointOf(metadata, group.members().getFirst().name() + suffix, request)
@@ -67,7 +67,7 @@ public final class ReplicaDrill {
                 group.state().points().stream()
                         .filter(each -> each.name().equals(point))
                         .findAny()
-                        .map(each -> new ReplicationGroups(metadata).volumesOf(group.row(), each))
+                        .map(each -> groups.volumesOf(group.row(), each))
                         .orElse(group.members().size());
         List<ReplicationView.Member> members = group.members().subList(0, volumes);
         List<String> clones = members.stream().map(member -> member.name() + suffix).toList();

@@ -13,6 +13,7 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.model.replication.PointMarks;
+import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.ReplicationPoint;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationView;
@@ -25,7 +26,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Reads replication groups from the metadata group. */
+/** Reads replication groups and their remotes from the metadata group. */
 public final class ReplicationGroups {
     private static final int PAGE = 500;
 
@@ -105,6 +106,12 @@ public final class ReplicationGroups {
     static StorageException notFound(String name) {
         return new StorageException(
                 ErrorCode.NOT_FOUND, "there is no replication group '" + name + "'");
+    }
+
+    public Optional<RemoteRow> remote(String name) {
+        return metadata.ask(new Query.ListRemotes(), Answer.Remotes.class).rows().stream()
+                .filter(row -> row.name().equals(name))
+                .findAny();
     }
 
     VolumeView volume(VolumeId id) {

@@ -2,6 +2,7 @@ package io.ashlar.ops.replication;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.value.Copy;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.replication.GroupHealth;
 import io.ashlar.metadata.model.replication.GroupRole;
@@ -131,25 +132,10 @@ public record ReplicationReport(
 
     /** Returns a copy with more warnings. */
     public ReplicationReport with(List<Warning> more) {
-        return new ReplicationReport(
-                name,
-                id,
-                remote,
-                volumes,
-                role,
-                remoteRole,
-                state,
-                generation,
-                every,
-                keep,
-                lagSeconds,
-                failure,
-                doneBytes,
-                totalBytes,
-                lastBytes,
-                lastMillis,
-                points,
-                Stream.concat(warnings.stream(), more.stream()).toList());
+        List<Warning> all = Stream.concat(warnings.stream(), more.stream()).toList();
+        return Copy.of(ReplicationReport.class, this)
+                .with(ReplicationReport::warnings, all)
+                .build();
     }
 
     private static String state(ReplicationRow row, GroupHealth health, long nowMillis) {

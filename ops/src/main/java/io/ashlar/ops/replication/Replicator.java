@@ -4,7 +4,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.replication.RemoteRow;
-import io.ashlar.metadata.model.replication.RemoteSettings;
 import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.work.TaskKind;
 import io.ashlar.ops.work.Worker;
@@ -21,13 +20,6 @@ import java.util.Map;
 public final class Replicator implements TaskKind<RemoteTasks.Cycle> {
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final Duration POLL_PER_GROUP = Duration.ofMillis(3);
-
-    /**
-     * The settings for the groups whose remote this cluster has not added. They can only be
-     * promoted by force.
-     */
-    private static final RemoteSettings NO_ADDRESS =
-            new RemoteSettings(List.of(), "", "", "", 0, 0, 1);
 
     private final long runner;
     private final ClusterAccess cluster;
@@ -62,12 +54,14 @@ public final class Replicator implements TaskKind<RemoteTasks.Cycle> {
         replaced.clear();
         Answer.Replications all = new ReplicationGroups(cluster).all();
         Map<String, RemoteRow> own = new HashMap<>();
+        // A group whose remote this cluster has not added can still be promoted by force.
         all.groups().stream()
                 .filter(view -> view.state().reverts())
                 .forEach(view ->
                         own.put(
                                 view.row().remote(),
-                                new RemoteRow(view.row().remote(), NO_ADDRESS, runner, "", "")));
+                                new RemoteRow(
+                                        view.row().remote(), RemoteChange.UNSET, runner, "", "")));
         List<Command> claims = new ArrayList<>();
         for (RemoteRow row : cluster.ask(new Query.ListRemotes(), Answer.Remotes.class).rows()) {
             own.remove(row.name());

@@ -24,11 +24,13 @@ public final class RoleChanges {
 
     private final ClusterAccess cluster;
     private final ReplicationGroups groups;
+    private final FailoverWarnings warnings;
     private final String name;
 
     public RoleChanges(ClusterAccess cluster, String name) {
         this.cluster = cluster;
         this.groups = new ReplicationGroups(cluster);
+        this.warnings = new FailoverWarnings(cluster);
         this.name = name;
     }
 
@@ -51,23 +53,19 @@ public final class RoleChanges {
     /** Refuses a forced promotion, with what it would lose, unless the caller accepts that. */
     public void checkLoss(boolean accepted) {
         ReplicationGroups.Found group = groups.get(name);
-        if (!accepted && group.row().state().role() != GroupRole.PRIMARY) {
-            throw new StorageException(
-                    ErrorCode.CONFLICT,
-                    "the content of group '%s' here is %d s old, and a forced promotion gives up all later writes%s: add --accept-loss"
-                            .formatted(
-                                    name,
-                                    group.row().lagMillis(group.nowMillis()) / 1000,
-                                    group.view()
-                                                    .health()
-                                                    .defect()
-                                                    .map(why -> "; also, " + why)
-                                                    .orElse("")
-                                            + new FailoverWarnings(cluster)
-                                                    .emptyVolumes(group.view()).stream()
-                                                            .map(empty -> "; " + empty.message())
-                                                            .collect(Collectors.joining())));
+        if (accepted || group.row().state().role() == GroupRole.PRIMARY) {
+            return;
         }
+        String defect = group.view().health().defect().map(why -> "; also, " + why).orElse("");
+        String empty =
+                warnings.emptyVolumes(group.view()).stream()
+                        .map(warning -> "; " + warning.message())
+                        .collect(Collectors.joining());
+        long ageSeconds = group.row().lagMillis(group.nowMillis()) / 1000;
+        throw new StorageException(
+                ErrorCode.CONFLICT,
+                "the content of group '%s' here is %d s old, and a forced promotion gives up all later writes%s: add --accept-loss"
+                        .formatted(name, ageSeconds, defect + empty));
     }
 
     /** Returns when clients can attach the volumes. */
@@ -85,8 +83,7 @@ public final class RoleChanges {
 
     Begun beginPromotion(boolean force) {
         ReplicationView before = groups.get(name).view();
-        List<Warning> empty =
-                force ? new FailoverWarnings(cluster).emptyVolumes(before) : List.of();
+        List<Warning> empty = force ? warnings.emptyVolumes(before) : List.of();
         request(force ? RoleChange.FORCE_PROMOTE : RoleChange.PROMOTE);
         return new Begun(!before.state().role().offers(), empty);
     }
@@ -127,9 +124,7 @@ public final class RoleChanges {
         ReplicationRow row = group.row();
         ReplicationReport report = served(group).with(begun.emptyVolumes);
         return begun.ofReplica
-                ? report.with(
-                                Answers.retryWhileUnavailable(
-                                        () -> new FailoverWarnings(cluster).settings(row)))
+                ? report.with(Answers.retryWhileUnavailable(() -> warnings.settings(row)))
                         .with(remainingPoints(row))
                 : report;
     }

@@ -12,6 +12,7 @@ import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.replication.RemoteChange;
 import io.ashlar.ops.replication.RemoteToken;
 import io.ashlar.ops.replication.RemotesReport;
+import io.ashlar.ops.replication.ReplicationGroups;
 import io.ashlar.ops.report.DoneReport;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -130,7 +131,7 @@ public record RemoteCommands(Session session) {
             description =
                     "Adds a remote. A runner then replicates every group that it offers; 'remote list' shows whether that works.")
     void add(@Parameters(paramLabel = "NAME") String name, @Mixin Settings settings) {
-        if (RemoteChange.current(session, name).isPresent()) {
+        if (new ReplicationGroups(session).remote(name).isPresent()) {
             throw new StorageException(
                     ErrorCode.ALREADY_EXISTS,
                     "remote '" + name + "' exists: change it with 'ashlar remote set'");
@@ -141,7 +142,7 @@ public record RemoteCommands(Session session) {
 
     @Command(name = "set", description = "Changes the given settings of a remote.")
     void set(@Parameters(paramLabel = "NAME") String name, @Mixin Settings settings) {
-        if (RemoteChange.current(session, name).isEmpty()) {
+        if (new ReplicationGroups(session).remote(name).isEmpty()) {
             throw new StorageException(ErrorCode.NOT_FOUND, "there is no remote '" + name + "'");
         }
         settings.apply(session, name);

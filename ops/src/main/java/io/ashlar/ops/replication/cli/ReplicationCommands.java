@@ -150,7 +150,7 @@ public final class ReplicationCommands {
     }
 
     private Found await(String name, Predicate<Found> condition) {
-        return new ReplicationGroups(session).await(name, condition, session.newWait());
+        return groups.await(name, condition, session.newWait());
     }
 
     @Command(name = "list", description = "Lists the groups with their roles and lag.")
