@@ -4,6 +4,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Machine;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.ops.cluster.Arguments;
 import java.security.PublicKey;
 import java.util.List;
 import java.util.Optional;
@@ -26,10 +27,7 @@ public record Applicant(
                         ErrorCode.INVALID, "'" + one + "' is neither a DNS name nor an IP address");
             }
         }
-        try {
-            return new Machine(name, role, Machine.fingerprint(key), agent, api, List.of());
-        } catch (IllegalArgumentException e) {
-            throw new StorageException(ErrorCode.INVALID, String.valueOf(e.getMessage()), e);
-        }
+        return Arguments.checked(
+                () -> new Machine(name, role, Machine.fingerprint(key), agent, api, List.of()));
     }
 }

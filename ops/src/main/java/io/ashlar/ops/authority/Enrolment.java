@@ -6,6 +6,7 @@ import io.ashlar.common.config.MachineList;
 import io.ashlar.common.crypt.SealingKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.ops.cluster.Arguments;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -58,15 +59,9 @@ public final class Enrolment {
     }
 
     private static MachineList firstList(PublicKey authority, Duration lifetime, Machine first) {
-        try {
-            return new MachineList(
-                    1,
-                    Machine.fingerprint(authority),
-                    TimeUnit.MILLISECONDS.convert(lifetime),
-                    List.of(first));
-        } catch (IllegalArgumentException e) {
-            throw new StorageException(ErrorCode.INVALID, String.valueOf(e.getMessage()), e);
-        }
+        long millis = TimeUnit.MILLISECONDS.convert(lifetime);
+        return Arguments.checked(
+                () -> new MachineList(1, Machine.fingerprint(authority), millis, List.of(first)));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.ashlar.ops.source;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
+import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.journal.BlockRuns;
@@ -11,7 +12,6 @@ import io.ashlar.metadata.model.SourceProgress.Sample;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,14 +48,10 @@ public final class SourceSamples {
 
     /** Returns the sample of the first of these blocks. */
     public static Sample of(long block, Payload blocks, UUID salt) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(salt.toString().getBytes(StandardCharsets.US_ASCII));
-            digest.update(blocks.bytes(), 0, Blocks.SIZE);
-            return new Sample(block, ByteBuffer.wrap(digest.digest()).getLong());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        MessageDigest digest = Sha256.digest();
+        digest.update(salt.toString().getBytes(StandardCharsets.US_ASCII));
+        digest.update(blocks.bytes(), 0, Blocks.SIZE);
+        return new Sample(block, ByteBuffer.wrap(digest.digest()).getLong());
     }
 
     /** A damaged block gives no sample, so that it does not stop the copy of the others. */

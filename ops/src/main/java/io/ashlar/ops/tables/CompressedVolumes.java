@@ -18,8 +18,6 @@ import java.util.Set;
  */
 public record CompressedVolumes(List<Long> ids) {
 
-    static final CompressedVolumes NONE = new CompressedVolumes(List.of());
-
     /** Sorts the ids, and drops duplicates. */
     public CompressedVolumes {
         ids = ids.stream().distinct().sorted().toList();

@@ -143,15 +143,10 @@ public final class Survey {
     }
 
     /**
-     * Writes a description.
+     * Writes a description, which also lists the server's compressed volumes.
      *
      * @throws StorageException {@code IO} if it cannot be written
      */
-    public static void write(Path file, ServerWords words) {
-        write(file, words, CompressedVolumes.NONE);
-    }
-
-    /** Writes a description that also lists the server's compressed volumes. */
     public static void write(Path file, ServerWords words, CompressedVolumes compressed) {
         try {
             String text = Json.MAPPER.writeValueAsString(seal(words, compressed.ids())) + "\n";

@@ -107,7 +107,8 @@ public final class TableText {
         try (BufferedReader lines = TextFile.open(file)) {
             new TableText().read(file, lines, to);
         } catch (IOException e) {
-            throw unreadable(file, e);
+            throw new StorageException(
+                    ErrorCode.IO, "cannot read %s: %s".formatted(file, Reason.of(e)), e);
         }
     }
 
@@ -188,10 +189,5 @@ public final class TableText {
     private static StorageException corrupt(Path file, String what) {
         return new StorageException(
                 ErrorCode.CORRUPT, "%s %s; the whole file is rejected".formatted(file, what));
-    }
-
-    private static StorageException unreadable(Path file, IOException e) {
-        return new StorageException(
-                ErrorCode.IO, "cannot read %s: %s".formatted(file, Reason.of(e)), e);
     }
 }

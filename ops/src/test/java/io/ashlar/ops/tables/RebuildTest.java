@@ -323,7 +323,8 @@ class RebuildTest {
     void descriptionsAreReadWithAndWithoutLineage(@TempDir Path directory) {
         aClone(5);
         for (ServerWords words : servers()) {
-            Survey.write(directory.resolve(words.server()), words);
+            Survey.write(
+                    directory.resolve(words.server()), words, new CompressedVolumes(List.of()));
             assertEquals(words, Survey.read(directory.resolve(words.server())));
         }
     }

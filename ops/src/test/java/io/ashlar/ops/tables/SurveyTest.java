@@ -51,7 +51,7 @@ class SurveyTest {
     @Test
     void acceptsAReformattedFile() throws IOException {
         Path file = directory.resolve("a.json");
-        Survey.write(file, WORDS);
+        Survey.write(file, WORDS, new CompressedVolumes(List.of()));
         assertEquals(WORDS, Survey.read(file));
         JsonMapper json = Json.MAPPER;
         json.writerWithDefaultPrettyPrinter()
@@ -91,7 +91,7 @@ class SurveyTest {
         String checksum = Sha256.hex(json.writeValueAsBytes(earlier));
         Path file = directory.resolve("a.json");
 
-        Survey.write(file, withMirror(List.of(Lineage.NONE)));
+        Survey.write(file, withMirror(List.of(Lineage.NONE)), new CompressedVolumes(List.of()));
         assertEquals(checksum, json.readTree(file.toFile()).get("sha256").asString());
 
         json.writeValue(file.toFile(), Map.of("words", earlier, "sha256", checksum));
@@ -102,7 +102,7 @@ class SurveyTest {
     void aChangedLineageIsRefused() throws IOException {
         Path file = directory.resolve("a.json");
         ServerWords words = withMirror(List.of(new Lineage(8, 9, 1, 1234567)));
-        Survey.write(file, words);
+        Survey.write(file, words, new CompressedVolumes(List.of()));
         assertEquals(words, Survey.read(file));
         Files.writeString(file, Files.readString(file).replace("1234567", "1234568"));
         assertFails(ErrorCode.CORRUPT, () -> Survey.read(file));
@@ -121,7 +121,7 @@ class SurveyTest {
     @Test
     void rejectsAChangedFile() throws IOException {
         Path file = directory.resolve("a.json");
-        Survey.write(file, WORDS);
+        Survey.write(file, WORDS, new CompressedVolumes(List.of()));
         Files.writeString(file, Files.readString(file).replace("77000", "78000"));
         assertFails(ErrorCode.CORRUPT, () -> Survey.read(file));
     }
@@ -149,7 +149,7 @@ class SurveyTest {
     void noTablesAreWrittenUntilTheSettingsAreConfirmed() {
         Path file = directory.resolve("a.json");
         Path tables = directory.resolve("tables");
-        Survey.write(file, withMirror(List.of(Lineage.NONE)));
+        Survey.write(file, withMirror(List.of(Lineage.NONE)), new CompressedVolumes(List.of()));
 
         assertTrue(rebuild(file, tables, false).open());
         assertTrue(Files.notExists(tables));
