@@ -377,7 +377,7 @@ public final class StorageServer implements AutoCloseable {
                                 serverMetrics.space(),
                                 reconnections.done(),
                                 serverMetrics.use(),
-                                ServerReport.ABILITIES,
+                                ServerReport.LEVEL,
                                 config.security().keys().ids(),
                                 ServerLoad.NONE
                                         .withDevices(serverMetrics.takeLatencies())
@@ -542,8 +542,8 @@ public final class StorageServer implements AutoCloseable {
             Command.RegisterServer command,
             CopyShare copies,
             ReachabilityCheck.Dialler dial) {
-        if (client.ask(new Query.ShowFeatureLevel()) instanceof Answer.Abilities leader
-                && leader.events() < ClusterVersion.MINIMUM.level()) {
+        if (client.ask(new Query.ShowVersions()) instanceof Answer.Versions leader
+                && leader.level() < ClusterVersion.MINIMUM.level()) {
             throw new StorageException(
                     ErrorCode.WRONG_VERSION, ClusterVersion.tooOld("the metadata leader"));
         }

@@ -38,7 +38,7 @@ final class MisplacedLeaseTest {
             new ServerRow(
                     TARGET, new UUID(5, 6), "z", ADDRESS, ADDRESS, ServerState.ALIVE, 8, false);
     private static final ServerReport ABLE =
-            ServerReport.NONE.withAbilities(ServerReport.ABILITIES);
+            ServerReport.NONE.withLevel(ServerReport.LEVEL);
     private Optional<WrappedKey> key = Optional.empty();
     private List<Problem> problems = List.of();
 
@@ -69,7 +69,7 @@ final class MisplacedLeaseTest {
                                 new ServerReport.Unreached(
                                         server, 1, Duration.ofSeconds(5), "refused")),
                         List.of())
-                .withAbilities(ServerReport.ABILITIES);
+                .withLevel(ServerReport.LEVEL);
     }
 
     @Test

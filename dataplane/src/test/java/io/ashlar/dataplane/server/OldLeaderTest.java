@@ -38,6 +38,6 @@ class OldLeaderTest {
     private static UnaryOperator<MetadataClient> leaderAt(int level) {
         return group ->
                 ScriptedClient.around(group)
-                        .answer(Query.ShowFeatureLevel.class, _ -> new Answer.Abilities(level, 0));
+                        .answer(Query.ShowVersions.class, _ -> new Answer.Versions(level, 0, ""));
     }
 }

@@ -85,7 +85,7 @@ final class Balancing {
                         List.of(
                                 new ServerReport.DeviceSpace(
                                         server.device().device(), used, DEVICE_BYTES - used)))
-                .withAbilities(ServerReport.ABILITIES)
+                .withLevel(ServerReport.LEVEL)
                 .withLoad(ServerLoad.NONE.withMirrors(sizes));
     }
 

@@ -36,7 +36,7 @@ import java.util.function.Consumer;
 final class ServerProcess {
 
     /** The report of a healthy server that runs the current version. */
-    static final ServerReport ABLE = ServerReport.NONE.withAbilities(ServerReport.ABILITIES);
+    static final ServerReport ABLE = ServerReport.NONE.withLevel(ServerReport.LEVEL);
 
     private final Server server;
     private final World world;
@@ -193,7 +193,7 @@ final class ServerProcess {
                                     "",
                                     List.of(),
                                     List.of(new ServerReport.DeviceSpace(device, 1L << 39, free)))
-                            .withAbilities(ServerReport.ABILITIES);
+                            .withLevel(ServerReport.LEVEL);
         }
         List<MirrorId> suspects =
                 mirrors.values().stream()

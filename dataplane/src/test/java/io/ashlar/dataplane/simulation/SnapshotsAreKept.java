@@ -69,7 +69,7 @@ final class SnapshotsAreKept implements Checker {
             reports.put(
                     device.server(),
                     new ServerReport("", List.of(), List.of(space))
-                            .withAbilities(ServerReport.ABILITIES)
+                            .withLevel(ServerReport.LEVEL)
                             .withLoad(ServerLoad.NONE.withSizes(new Sizes())));
         }
         return LeaderView.of(reports, Set.of(), Map.of(), 0);

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.api;
 
 import io.ashlar.common.config.MachineList;
+import io.ashlar.common.config.Version;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.KnownIds;
@@ -352,14 +353,15 @@ public sealed interface Answer {
     /**
      * The versions that a metadata peer knows, as {@linkplain ClusterVersion#level levels}.
      *
-     * @param events the level of the peer's release
+     * @param level the level of the peer's release
      * @param clusterLevel the level of the cluster version; 0 from releases before 0.4.0
+     * @param version the peer's software version
      */
-    record Abilities(int events, int clusterLevel) implements Answer {
+    record Versions(int level, int clusterLevel, String version) implements Answer {
 
         /** Returns the answer of this release for a cluster with this version. */
-        public static Abilities of(ClusterVersion cluster) {
-            return new Abilities(ClusterVersion.LATEST.level(), cluster.level());
+        public static Versions of(ClusterVersion cluster) {
+            return new Versions(ClusterVersion.LATEST.level(), cluster.level(), Version.CURRENT);
         }
 
         public ClusterVersion clusterVersion() {

@@ -384,10 +384,9 @@ public sealed interface Query {
     record ListHolds(Optional<VolumeId> volume) implements Query {}
 
     /**
-     * Asks for the leader's release and the cluster version. The answer is {@link
-     * Answer.Abilities}.
+     * Asks for a peer's release and the cluster version. The answer is {@link Answer.Versions}. A follower answers it too, but {@link MetadataClient} asks the leader.
      */
-    record ShowFeatureLevel() implements Query {}
+    record ShowVersions() implements Query {}
 
     /**
      * Asks for the health of at most {@link VolumePages#PAGE} volumes. The answer is {@link

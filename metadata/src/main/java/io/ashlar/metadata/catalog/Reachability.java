@@ -147,7 +147,7 @@ public final class Reachability {
                 report.devices(),
                 report.reconnected(),
                 report.volumes(),
-                report.abilities(),
+                report.level(),
                 report.masterKeys(),
                 report.load());
     }

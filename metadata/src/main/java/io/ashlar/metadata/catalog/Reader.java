@@ -138,7 +138,7 @@ public final class Reader {
             case Query.ListRewrites q -> RewriteRule.answer(tables, q, group.clockMillis());
             case Query.ListHolds q ->
                     new Answer.Holds(HoldRule.at(tables, group.clockMillis()).list(q.volume()));
-            case Query.ShowFeatureLevel() -> Answer.Abilities.of(tables.version());
+            case Query.ShowVersions() -> Answer.Versions.of(tables.version());
             case Query.ListSchedules() -> new Answer.Schedules(tables.schedules().rows());
             case Query.ListSelectors q -> SelectorLists.answer(tables, q);
             case Query.ListScheduleProblems q -> ScheduleProblems.answer(tables, group.view(), q);

@@ -15,9 +15,6 @@ public sealed interface Ask {
      */
     record Decide(Command command) implements Ask {}
 
-    /** Asks for a peer's feature level. Followers answer it too. */
-    record Abilities() implements Ask {}
-
     /** A request with which a client finds the leader, because no other peer answers it. */
     record Locate() implements Ask {}
 }

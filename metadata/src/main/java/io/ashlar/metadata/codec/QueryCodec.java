@@ -30,7 +30,6 @@ public final class QueryCodec {
             case Ask.Of(Query query) -> encode(query, p);
             case Ask.Decide d -> p.setDecide(CommandCodec.encode(d.command()));
             case Ask.Locate() -> p.getLocateBuilder();
-            case Ask.Abilities() -> p.getListAbilitiesBuilder();
         }
         return p.build();
     }
@@ -52,7 +51,6 @@ public final class QueryCodec {
             case Query.ReadSnapshot q ->
                     p.setReadVolume(q.volume().value()).setOnlySnapshot(q.snapshot().value());
             case Query.ListPublished q -> p.setListSubsystems(q.hostNqn()).setNumbered(true);
-            case Query.ShowFeatureLevel() -> p.getListAbilitiesBuilder();
             case Query.ListMirrors q -> {
                 p.setListMirrors(q.server().name()).setIncremental(q.incremental());
                 if (q.snapshotsEnded() >= 0) {
@@ -97,7 +95,6 @@ public final class QueryCodec {
                                     p.getIncremental()));
             case DECIDE -> new Ask.Decide(CommandCodec.decode(p.getDecide()));
             case LOCATE -> new Ask.Locate();
-            case LIST_ABILITIES -> new Ask.Abilities();
             case KIND_NOT_SET -> throw Parsing.unknownKind("query");
             default -> new Ask.Of(KINDS.decode(p.getKindCase(), p));
         };

@@ -19,7 +19,7 @@ import java.util.Set;
  *     out
  * @param volumes the activity of the volumes that it serves or resyncs, limited to the {@link
  *     #MOST_VOLUMES} busiest
- * @param abilities the {@linkplain ClusterVersion#serverLevel level} of the server's release
+ * @param level the {@linkplain ClusterVersion#serverLevel level} of the server's release
  * @param masterKeys the ids of the master keys that the server has; it can serve an encrypted
  *     volume only if one of them wraps the volume's key
  * @param load the server's device latencies, mirror sizes and copy activity
@@ -30,12 +30,12 @@ public record ServerReport(
         List<DeviceSpace> devices,
         List<Long> reconnected,
         List<VolumeUse> volumes,
-        int abilities,
+        int level,
         Set<MasterId> masterKeys,
         ServerLoad load) {
 
     /** The level of the servers of this release. */
-    public static final int ABILITIES = ClusterVersion.LATEST.serverLevel();
+    public static final int LEVEL = ClusterVersion.LATEST.serverLevel();
 
     /** An empty report. */
     public static final ServerReport NONE = new ServerReport("", List.of(), List.of());
@@ -96,8 +96,8 @@ public record ServerReport(
         this(version, unreached, devices, List.of(), List.of(), 0, Set.of(), ServerLoad.NONE);
     }
 
-    /** Returns a copy with this feature level. */
-    public ServerReport withAbilities(int known) {
+    /** Returns a copy with this level. */
+    public ServerReport withLevel(int known) {
         return new ServerReport(
                 version, unreached, devices, reconnected, volumes, known, masterKeys, load);
     }
@@ -105,13 +105,13 @@ public record ServerReport(
     /** Returns a copy with these master keys. */
     public ServerReport withMasterKeys(Set<MasterId> keys) {
         return new ServerReport(
-                version, unreached, devices, reconnected, volumes, abilities, keys, load);
+                version, unreached, devices, reconnected, volumes, level, keys, load);
     }
 
     /** Returns a copy with this load. */
     public ServerReport withLoad(ServerLoad next) {
         return new ServerReport(
-                version, unreached, devices, reconnected, volumes, abilities, masterKeys, next);
+                version, unreached, devices, reconnected, volumes, level, masterKeys, next);
     }
 
     /** Whether the server has the master key that unwraps this volume key. */

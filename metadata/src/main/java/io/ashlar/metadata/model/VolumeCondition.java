@@ -69,7 +69,7 @@ public record VolumeCondition(
         return new VolumeHealth(inSync, outage().isPresent() ? 0 : usable);
     }
 
-    /** Omits the faults that a caller with this feature level could not decode. */
+    /** Omits the faults that a caller of this {@linkplain ClusterVersion#level level} could not decode. */
     public VolumeCondition forLevel(int level) {
         return new VolumeCondition(
                 volume,

@@ -3,8 +3,8 @@ package io.ashlar.metadata.raft;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.codec.Ask;
-import io.ashlar.metadata.codec.PeerVersionCodec;
 import io.ashlar.metadata.codec.QueryCodec;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.codec.ReplyCodec;
@@ -13,7 +13,6 @@ import io.ashlar.metadata.raft.leader.ProcessProbe;
 import io.ashlar.metadata.raft.protocol.ClientSettings;
 import io.ashlar.metadata.raft.protocol.Group;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -181,18 +180,14 @@ final class GroupAdminClient {
 
     /** Returns the level of a peer's release; empty if it does not answer. */
     OptionalInt level(HostPort address) {
-        Optional<Reply> reply =
-                askAbilities(address, ClientSettings.properties())
-                        .filter(RaftClientReply::isSuccess)
-                        .map(answer -> ReplyCodec.fromBytes(content(answer)));
-        return reply.orElse(null) instanceof Reply.Answered(Answer.Abilities peer)
-                ? OptionalInt.of(peer.events())
-                : OptionalInt.empty();
+        return versions(address, ClientSettings.REQUEST_TIMEOUT).stream()
+                .mapToInt(Answer.Versions::level)
+                .findAny();
     }
 
     /**
      * Queries the peers concurrently for their software versions, for up to 4 s. A peer that does
-     * not answer is left out, and one that answers without a version has the empty string.
+     * not answer is left out.
      */
     Map<HostPort, String> versions(Collection<HostPort> peers) {
         Map<HostPort, String> versions = new ConcurrentHashMap<>();
@@ -201,9 +196,9 @@ final class GroupAdminClient {
                         .map(peer ->
                                 CompletableFuture.runAsync(
                                         () ->
-                                                version(peer)
-                                                        .ifPresent(version ->
-                                                                versions.put(peer, version)),
+                                                versions(peer, REQUEST_TIMEOUT)
+                                                        .ifPresent(own ->
+                                                                versions.put(peer, own.version())),
                                         Thread.ofPlatform().daemon().name("version-" + peer)
                                                 ::start))
                         .toArray(CompletableFuture<?>[]::new);
@@ -215,31 +210,28 @@ final class GroupAdminClient {
         return Map.copyOf(versions);
     }
 
-    private Optional<String> version(HostPort address) {
-        return askAbilities(address, ClientSettings.properties(REQUEST_TIMEOUT))
-                .filter(RaftClientReply::isSuccess)
-                .map(reply -> PeerVersionCodec.fromBytes(content(reply)));
-    }
-
-    private Optional<RaftClientReply> askAbilities(HostPort address, RaftProperties properties) {
+    private Optional<Answer.Versions> versions(HostPort address, Duration timeout) {
         if (!ProcessProbe.listens(address)) {
             return Optional.empty();
         }
         RaftPeerId id = Group.peerId(address);
-        try (RaftClient client = client(id, Group.of(List.of(address)), properties)) {
-            Message request =
-                    Message.valueOf(
-                            UnsafeByteOperations.unsafeWrap(
-                                    QueryCodec.toBytes(new Ask.Abilities())));
-            return Optional.of(client.io().sendStaleRead(request, 0, id));
+        try (RaftClient client =
+                client(id, Group.of(List.of(address)), ClientSettings.properties(timeout))) {
+            byte[] query = QueryCodec.toBytes(new Ask.Of(new Query.ShowVersions()));
+            RaftClientReply reply =
+                    client.io()
+                            .sendStaleRead(
+                                    Message.valueOf(UnsafeByteOperations.unsafeWrap(query)), 0, id);
+            return reply.isSuccess()
+                            && ReplyCodec.fromBytes(
+                                            reply.getMessage().getContent().asReadOnlyByteBuffer())
+                                    instanceof Reply.Answered(Answer.Versions own)
+                    ? Optional.of(own)
+                    : Optional.empty();
         } catch (IOException | StatusRuntimeException e) {
             LOG.debug("{} did not report its release", address, e);
             return Optional.empty();
         }
-    }
-
-    private static ByteBuffer content(RaftClientReply reply) {
-        return reply.getMessage().getContent().asReadOnlyByteBuffer();
     }
 
     /** Returns the leader's view of the group, if a leader has answered. */

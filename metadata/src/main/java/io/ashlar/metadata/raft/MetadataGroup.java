@@ -44,10 +44,7 @@ public final class MetadataGroup {
         return new PeerSurvey(known, admin::probeAndAsk);
     }
 
-    /**
-     * Returns the software version of each of these peers that answers within 4 s. It is the empty
-     * string for a peer of a release that reports none.
-     */
+    /** Returns the software version of each of these peers that answers within 4 s. */
     public Map<HostPort, String> versions(List<HostPort> peers) {
         return admin.versions(peers);
     }

@@ -293,7 +293,7 @@ public final class RaftMetadataClient implements MetadataClient {
         return switch (ask) {
             case Ask.Of(Query.Heartbeat _) -> Kind.HEARTBEAT;
             case Ask.Of(Query.AwaitSnapshots _) -> Kind.LONG_POLL;
-            case Ask.Of _, Ask.Decide _, Ask.Locate _, Ask.Abilities _ -> Kind.ORDINARY;
+            case Ask.Of _, Ask.Decide _, Ask.Locate _ -> Kind.ORDINARY;
         };
     }
 

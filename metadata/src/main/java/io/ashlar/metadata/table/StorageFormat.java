@@ -33,13 +33,13 @@ public enum StorageFormat {
     PROTECTION_AND_SNAPSHOT_LABELS(8),
     /** Remotes, replication groups or their tokens. */
     REPLICATION(9),
-    /** Settings for deletion, and the other rows that need feature level 14. */
+    /** Settings for deletion, and the other rows that need level 14. */
     DELETION(10),
-    /** Machines, named backup stores, and the other rows that need feature level 15. */
+    /** Machines, named backup stores, and the other rows that need level 15. */
     MACHINES(11),
     /** External sources, without which a volume lacks data. */
     EXTERNAL_SOURCES(12),
-    /** A minimum of one copy, and the other rows that need feature level 17. */
+    /** A minimum of one copy, and the other rows that need level 17. */
     SAFE_DEFAULTS(13);
 
     private final int number;

@@ -56,7 +56,7 @@ public final class Cluster {
     public static final long GIB = 1L << 30;
 
     /** The report of a server that runs this version. */
-    public static final ServerReport ABLE = ServerReport.NONE.withAbilities(ServerReport.ABILITIES);
+    public static final ServerReport ABLE = ServerReport.NONE.withLevel(ServerReport.LEVEL);
 
     /** A leader without peers that has no reports yet. */
     public static final GroupState NEW_LEADER = leader(Map.of(), 0);
@@ -215,7 +215,7 @@ public final class Cluster {
     /** Returns a report of this version with the space of device n, in bytes. */
     public static ServerReport spaceReport(int n, long used, long free) {
         ServerReport.DeviceSpace space = new ServerReport.DeviceSpace(device(n), used, free);
-        return new ServerReport("", List.of(), List.of(space)).withAbilities(ABLE.abilities());
+        return new ServerReport("", List.of(), List.of(space)).withLevel(ABLE.level());
     }
 
     public static ServerRow liveServer(int n, long nonce, String zone) {

@@ -50,7 +50,7 @@ class ClusterVersionTest extends CatalogFixture {
     }
 
     private ClusterVersion version() {
-        return catalog.ask(new Query.ShowFeatureLevel(), Answer.Abilities.class).clusterVersion();
+        return catalog.ask(new Query.ShowVersions(), Answer.Versions.class).clusterVersion();
     }
 
     private static Command registerOlderServer() {
@@ -123,7 +123,7 @@ class ClusterVersionTest extends CatalogFixture {
                 "run 0.4.0: metadata peer m2@h:2",
                 answerOf(Planner.plan(tables, leader(MIXED).view(), FORCE)));
 
-        heartbeat(2, ABLE.withAbilities(ClusterVersion.V0_3_0.serverLevel()));
+        heartbeat(2, ABLE.withLevel(ClusterVersion.V0_3_0.serverLevel()));
         refused(ErrorCode.WRONG_VERSION, "run 0.4.0: server server-2", FORCE);
     }
 

@@ -80,7 +80,7 @@ class CopyWatchTest extends CatalogFixture {
                         List.of(),
                         List.of(),
                         use,
-                        ServerReport.ABILITIES,
+                        ServerReport.LEVEL,
                         Set.of(),
                         ServerLoad.NONE));
     }

@@ -103,7 +103,7 @@ class ImpairmentsTest extends CatalogFixture {
         for (int n = 1; n <= servers; n++) {
             ServerReport report =
                     ServerReport.NONE
-                            .withAbilities(ServerReport.ABILITIES)
+                            .withLevel(ServerReport.LEVEL)
                             .withLoad(ServerLoad.NONE.withProbes(probes(n)));
             leader.heard(new Query.Heartbeat(server(n), 1, report));
             heartbeat(n, report);

@@ -113,7 +113,7 @@ final class LargeCluster {
                                             row.getKey().mirror(), VolumePolicy.DEFAULT_EXTENT)));
         }
         return new ServerReport("", List.of(), spaces)
-                .withAbilities(ServerReport.ABILITIES)
+                .withLevel(ServerReport.LEVEL)
                 .withLoad(ServerLoad.NONE.withMirrors(sizes));
     }
 

@@ -324,7 +324,7 @@ final class PairStorage {
         ServerLoad load = ServerLoad.NONE.withMirrors(mirrors).withDemand(demand);
         List<DeviceId> checked = spaces.stream().map(ServerReport.DeviceSpace::device).toList();
         return new ServerReport("", List.of(), spaces)
-                .withAbilities(ServerReport.ABILITIES)
+                .withLevel(ServerReport.LEVEL)
                 .withLoad(
                         pages.isEmpty()
                                 ? load

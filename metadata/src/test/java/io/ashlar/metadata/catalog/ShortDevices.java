@@ -84,7 +84,7 @@ final class ShortDevices {
     private void report(int n) {
         ServerId server = Cluster.server(n);
         ServerReport space = spaceReport(n, (USABLE_MIB - freeMib) * MIB, freeMib * MIB);
-        cluster.heartbeat(n, space.withAbilities(ServerReport.ABILITIES).withLoad(load));
+        cluster.heartbeat(n, space.withLevel(ServerReport.LEVEL).withLoad(load));
         List<MirrorSpace> own =
                 sizes.values().stream()
                         .filter(size ->

@@ -321,7 +321,7 @@ final class ThinCluster extends CatalogFixture {
             }
         }
         ServerReport report = new ServerReport("", List.of(), spaces);
-        return report.withAbilities(ServerReport.ABILITIES)
+        return report.withLevel(ServerReport.LEVEL)
                 .withLoad(
                         ServerLoad.NONE
                                 .withMirrors(sizes)

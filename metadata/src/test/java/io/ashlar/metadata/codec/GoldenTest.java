@@ -2,7 +2,6 @@ package io.ashlar.metadata.codec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertAll;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -239,13 +238,12 @@ class GoldenTest {
     /** The compiler does not check that a record has a message. */
     @Test
     void everyQueryAndAnswerHasASample() {
-        // SpaceCodecTest and the next test have the others.
+        // SpaceCodecTest has the others.
         Set<Class<?>> sampled =
                 new HashSet<>(
                         Set.of(
                                 Query.ShowSpace.class,
-                                Answer.Space.class,
-                                Query.ShowFeatureLevel.class));
+                                Answer.Space.class));
         for (Ask ask : Samples.asks()) {
             if (ask instanceof Ask.Of(Query query)) {
                 sampled.add(query.getClass());
@@ -266,10 +264,12 @@ class GoldenTest {
     }
 
     @Test
-    void theQueryForTheFeatureLevelIsTheOneThatPeersSendEachOther() {
-        assertArrayEquals(
-                QueryCodec.toBytes(new Ask.Abilities()),
-                QueryCodec.toBytes(new Ask.Of(new Query.ShowFeatureLevel())));
+    void theVersionOfAPeerKeepsItsBytes() {
+        Reply reply = new Reply.Answered(new Answer.Versions(16, 0, "0.3.0"));
+        String golden = "0a0b620908101205302e332e30";
+
+        assertEquals(golden, HexFormat.of().formatHex(ReplyCodec.toBytes(reply)));
+        assertEquals(reply, ReplyCodec.fromBytes(ByteBuffer.wrap(HexFormat.of().parseHex(golden))));
     }
 
     private static List<TableRow> sampledRows() {

@@ -1090,7 +1090,7 @@ public final class Samples {
                 new Ask.Of(new Query.WantHandover("db", Optional.of(SERVER))),
                 new Ask.Of(new Query.WantHandover("db", Optional.empty())),
                 new Ask.Of(new Query.ListReplanned(SERVER)),
-                new Ask.Abilities(),
+                new Ask.Of(new Query.ShowVersions()),
                 new Ask.Of(new Query.ListVolumes(true, VolumeSelection.ALL)),
                 new Ask.Of(new Query.ListServers(true)),
                 new Ask.Of(new Query.Heartbeat(SERVER, -9, REPORT)),
@@ -1099,7 +1099,7 @@ public final class Samples {
                         new Query.Heartbeat(
                                 SERVER,
                                 -9,
-                                new ServerReport("0.2.0", List.of(), List.of()).withAbilities(1))),
+                                new ServerReport("0.2.0", List.of(), List.of()).withLevel(1))),
                 new Ask.Of(new Query.WantReconnect("db", -77)),
                 new Ask.Of(
                         new Query.Heartbeat(
@@ -1378,7 +1378,7 @@ public final class Samples {
                                                 List.of(EXTENT_ROW.withOverride(OVERRIDE)))))),
                 new Reply.Answered(
                         new Answer.Volumes(List.of(VOLUME_ROW.grown(1L << 41, List.of())))),
-                new Reply.Answered(new Answer.Abilities(2, 0)),
+                new Reply.Answered(new Answer.Versions(2, 0, "")),
                 new Reply.Answered(
                         new Answer.Volumes(
                                 List.of(VOLUME_ROW), List.of(new VolumeHealth(2, 1)), "")),

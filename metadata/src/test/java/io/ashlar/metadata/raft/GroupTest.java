@@ -183,8 +183,8 @@ class GroupTest {
     @Test
     void tellsAClientItsFeatureLevel() {
         assertEquals(
-                Answer.Abilities.of(ClusterVersion.LATEST),
-                client.ask(new Query.ShowFeatureLevel()));
+                Answer.Versions.of(ClusterVersion.LATEST),
+                client.ask(new Query.ShowVersions()));
     }
 
     @Test

@@ -38,7 +38,7 @@ final class OldProcessTest {
     private static final class OldPeer extends BaseStateMachine {
         @Override
         public CompletableFuture<Message> queryStale(Message request, long minIndex) {
-            Answer level = new Answer.Abilities(ClusterVersion.MINIMUM.level() - 1, 0);
+            Answer level = new Answer.Versions(ClusterVersion.MINIMUM.level() - 1, 0, "");
             byte[] reply = ReplyCodec.toBytes(new Reply.Answered(level));
             return CompletableFuture.completedFuture(Message.valueOf(ByteString.copyFrom(reply)));
         }
@@ -85,7 +85,7 @@ final class OldProcessTest {
     }
 
     private static Answer.Heard heartbeat(RaftMetadataClient client, int level) {
-        Query query = new Query.Heartbeat(server(1), 1, ServerReport.NONE.withAbilities(level));
+        Query query = new Query.Heartbeat(server(1), 1, ServerReport.NONE.withLevel(level));
         return client.ask(query, Answer.Heard.class);
     }
 }

@@ -48,7 +48,7 @@ public record VolumeSettingsChange(MetadataClient metadata, String volume) {
         VolumePolicy now = view.volume().policy();
         if (wanted.applyTo(now).raisesDefaultMinCopies(now)
                 && view.extents().stream().anyMatch(extent -> extent.current().size() < 2)
-                && metadata.ask(new Query.ShowFeatureLevel(), Answer.Abilities.class).events()
+                && metadata.ask(new Query.ShowVersions(), Answer.Versions.class).level()
                         < ClusterVersion.V0_4_0.level()) {
             throw new StorageException(
                     ErrorCode.WRONG_VERSION,
@@ -71,7 +71,7 @@ public record VolumeSettingsChange(MetadataClient metadata, String volume) {
     /** A leader of release 0.3.0 would ignore the setting. */
     static void checkLeaderStoresSingleCopy(MetadataClient metadata) {
         if (metadata.mayIgnoreSettings()
-                && metadata.ask(new Query.ShowFeatureLevel(), Answer.Abilities.class).events()
+                && metadata.ask(new Query.ShowVersions(), Answer.Versions.class).level()
                         < ClusterVersion.V0_4_0.level()) {
             throw singleCopyIgnored();
         }

@@ -51,7 +51,7 @@ class HealthApiTest {
         DeviceId device = new DeviceId(new UUID(4, number));
         ServerReport report =
                 spaceReport("1", number, GIB, freeBytes)
-                        .withAbilities(ServerReport.ABILITIES)
+                        .withLevel(ServerReport.LEVEL)
                         .withLoad(
                                 ServerLoad.NONE.withDeviceChecks(
                                         new DeviceChecks(List.of(device), List.of(), List.of())));

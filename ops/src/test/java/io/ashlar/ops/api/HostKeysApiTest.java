@@ -94,7 +94,7 @@ class HostKeysApiTest {
         api.cluster.heartbeat(
                 1,
                 ServerReport.NONE
-                        .withAbilities(ServerReport.ABILITIES)
+                        .withLevel(ServerReport.LEVEL)
                         .withLoad(ServerLoad.NONE.withHostKeys(status)));
     }
 

@@ -38,7 +38,7 @@ class DeletedParentCliTest extends CommandRunner {
     private void register(int n) {
         catalog.register(n, "s" + n, "zone", device(n, "/disk", 1L << 40));
         ServerReport report = spaceReport("", n, 0, 1L << 40);
-        catalog.heartbeat(n, report.withAbilities(ServerReport.ABILITIES));
+        catalog.heartbeat(n, report.withLevel(ServerReport.LEVEL));
     }
 
     private VolumeView reread(VolumeView view) {

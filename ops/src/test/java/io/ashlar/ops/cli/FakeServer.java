@@ -156,7 +156,7 @@ public final class FakeServer {
                         space,
                         List.of(),
                         List.of(),
-                        ServerReport.ABILITIES,
+                        ServerReport.LEVEL,
                         keys,
                         outdated ? load : load.withDeviceChecks(checks).withProbes(probes(all))));
     }

@@ -278,7 +278,7 @@ class ExplanationTest {
         var checks = new DeviceChecks(List.of(device), List.of(), List.of(), List.of());
         ServerReport report =
                 new ServerReport("1", List.of(), List.of(space))
-                        .withAbilities(ServerReport.ABILITIES)
+                        .withLevel(ServerReport.LEVEL)
                         .withMasterKeys(keys)
                         .withLoad(ServerLoad.NONE.withDeviceChecks(checks));
         catalog.ask(new Query.Heartbeat(server(number), nonce, report));

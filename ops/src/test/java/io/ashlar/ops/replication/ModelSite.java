@@ -151,7 +151,7 @@ final class ModelSite implements MetadataClient, ReplicaVolumes {
                         SERVER.server(),
                         1,
                         spaceReport("", 1, (1L << 40) - free, free)
-                                .withAbilities(ServerReport.ABILITIES)
+                                .withLevel(ServerReport.LEVEL)
                                 .withLoad(
                                         ServerLoad.NONE.withDeviceChecks(
                                                 new DeviceChecks(

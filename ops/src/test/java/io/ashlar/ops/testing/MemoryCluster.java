@@ -59,7 +59,7 @@ import java.util.function.LongSupplier;
 public final class MemoryCluster extends FaultyClient {
 
     public static final ServerReport CURRENT =
-            ServerReport.NONE.withAbilities(ServerReport.ABILITIES);
+            ServerReport.NONE.withLevel(ServerReport.LEVEL);
     private static final long START = Instant.parse("2026-12-23T13:10:00Z").toEpochMilli();
 
     private final Catalog catalog;
@@ -210,7 +210,7 @@ public final class MemoryCluster extends FaultyClient {
     /** Sends a heartbeat in which the server's device has 1 TiB used and 49 TiB free. */
     public void report(int server, List<ServerReport.VolumeUse> volumes) {
         var space = List.of(new ServerReport.DeviceSpace(deviceId(server), 1L << 40, 49L << 40));
-        int level = ServerReport.ABILITIES;
+        int level = ServerReport.LEVEL;
         heartbeat(
                 server,
                 new ServerReport(

@@ -29,7 +29,7 @@ class VolumeCreationTest {
     private static FaultyClient oldGroup(List<Class<?>> requests) {
         Answer plain = new Answer.Volume(MemoryCluster.takingSnapshots().create("db", 3));
         FaultyClient group = new FaultyClient();
-        group.on(Query.class).answer(_ -> new Answer.Abilities(16, 0));
+        group.on(Query.class).answer(_ -> new Answer.Versions(16, 0, ""));
         group.on(Command.class).answer(_ -> plain);
         group.on(Object.class).before(request -> requests.add(request.getClass()));
         return group;
@@ -54,8 +54,8 @@ class VolumeCreationTest {
         FaultyClient group = new FaultyClient();
         group.on(Query.class)
                 .answer(query ->
-                        query instanceof Query.ShowFeatureLevel
-                                ? new Answer.Abilities(16, 0)
+                        query instanceof Query.ShowVersions
+                                ? new Answer.Versions(16, 0, "")
                                 : single);
         group.on(Command.class).answer(command -> fail("submitted " + command));
         VolumeSettingsChange change = new VolumeSettingsChange(group, "db");

@@ -128,7 +128,7 @@ final class LossDismissal {
     /** Before cluster version 0.4.0, the reports can only be ended for all publications. */
     private void checkVersion(VolumeView view) {
         if (publication == 0
-                || !(client.ask(new Query.ShowFeatureLevel()) instanceof Answer.Abilities leader)
+                || !(client.ask(new Query.ShowVersions()) instanceof Answer.Versions leader)
                 || !leader.clusterVersion().isAtLeast(ClusterVersion.V0_4_0)) {
             throw new StorageException(
                     ErrorCode.HELD,

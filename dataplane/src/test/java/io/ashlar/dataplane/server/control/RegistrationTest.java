@@ -98,7 +98,7 @@ class RegistrationTest {
 
     @Test
     void hearsOfSnapshotsOfTheVolumesThatItHolds() {
-        ServerReport able = ServerReport.NONE.withAbilities(ServerReport.ABILITIES);
+        ServerReport able = ServerReport.NONE.withLevel(ServerReport.LEVEL);
         AtomicInteger calls = new AtomicInteger();
         Runnable heartbeat =
                 () -> registration.heartbeat(able, _ -> {}, _ -> {}, calls::incrementAndGet);

@@ -127,7 +127,7 @@ class SpaceModelTest {
                     new Query.Heartbeat(
                             self.server(),
                             n,
-                            ServerReport.NONE.withAbilities(ServerReport.ABILITIES)));
+                            ServerReport.NONE.withLevel(ServerReport.LEVEL)));
             reports = new SizeReports(self, catalog);
             reports.add(device, reply -> reply.accept(count()));
         }

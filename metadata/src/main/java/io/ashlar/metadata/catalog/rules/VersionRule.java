@@ -89,7 +89,7 @@ public final class VersionRule {
             ServerReport report = leader.reports().get(server.id());
             if (report == null || server.state() != ServerState.ALIVE) {
                 unreachable.add("server " + server.id());
-            } else if (report.abilities() < ClusterVersion.LATEST.serverLevel()) {
+            } else if (report.level() < ClusterVersion.LATEST.serverLevel()) {
                 outdated.add("server " + server.id());
             }
         }

@@ -9,8 +9,7 @@ import java.util.function.Function;
 
 /**
  * Makes sure that an answer about versions comes from the leader. A follower refers every other
- * query to the leader, but it tells its own feature level, and rejects a query that it cannot
- * decode.
+ * query to the leader, but it tells its own versions, and rejects a query that it cannot decode.
  */
 public final class LeaderQueries {
 
@@ -22,7 +21,7 @@ public final class LeaderQueries {
      * @param read sends a request to the peer that answered last, and follows referrals
      */
     public static Reply ask(Query query, Function<Ask, Reply> read) {
-        if (!(query instanceof Query.ShowFeatureLevel)) {
+        if (!(query instanceof Query.ShowVersions)) {
             Reply reply = read.apply(new Ask.Of(query));
             if (!(reply instanceof Reply.Answered(Answer.Rejected no)
                     && no.code() == ErrorCode.WRONG_VERSION)) {

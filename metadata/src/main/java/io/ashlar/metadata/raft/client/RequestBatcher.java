@@ -142,7 +142,7 @@ public final class RequestBatcher<T> {
                             || query instanceof Query.ReadVolume
                             || query instanceof Query.ReadSnapshot;
             case Ask.Decide(Command command) -> accepts(command);
-            case Ask.Locate(), Ask.Abilities() -> false;
+            case Ask.Locate() -> false;
         };
     }
 

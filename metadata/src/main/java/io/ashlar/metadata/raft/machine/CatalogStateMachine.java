@@ -1,6 +1,5 @@
 package io.ashlar.metadata.raft.machine;
 
-import io.ashlar.common.config.Version;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.AbridgedViews;
@@ -17,7 +16,6 @@ import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.codec.Ask;
 import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.codec.MarkCodec;
-import io.ashlar.metadata.codec.PeerVersionCodec;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.codec.ReplyCodec;
 import io.ashlar.metadata.event.Event;
@@ -27,7 +25,6 @@ import io.ashlar.metadata.raft.storage.CheckpointStorage;
 import io.ashlar.metadata.raft.storage.Disk;
 import io.ashlar.metadata.store.Applied;
 import io.ashlar.metadata.store.LiveTables;
-import io.ashlar.metadata.table.TablesView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -356,20 +353,12 @@ public final class CatalogStateMachine extends BaseStateMachine {
                 return lists.submit(() ->
                         message(leadership.leads() ? replyOrFailure(ask) : new Reply.Elsewhere()));
             }
-            if (ask instanceof Ask.Abilities) {
-                byte[] own = PeerVersionCodec.toBytes(versions(), Version.CURRENT);
-                return CompletableFuture.completedFuture(
-                        Message.valueOf(UnsafeByteOperations.unsafeWrap(own)));
-            }
-            reply = leads ? form.apply(reply(ask)) : new Reply.Elsewhere();
+            boolean answers = leads || ask instanceof Ask.Of(Query.ShowVersions _);
+            reply = answers ? form.apply(reply(ask)) : new Reply.Elsewhere();
         } catch (StorageException e) {
             reply = rejection(e);
         }
         return CompletableFuture.completedFuture(message(reply));
-    }
-
-    private Answer.Abilities versions() {
-        return Answer.Abilities.of(tables.read(TablesView::version));
     }
 
     private Reply replyOrFailure(Ask ask) {
@@ -383,9 +372,8 @@ public final class CatalogStateMachine extends BaseStateMachine {
     private Reply reply(Ask ask) {
         return switch (ask) {
             case Ask.Locate() -> new Reply.Answered(new Answer.Done());
-            case Ask.Abilities() -> new Reply.Answered(versions());
             case Ask.Of(Query.Heartbeat h)
-                    when h.report().abilities() < ClusterVersion.MINIMUM.serverLevel() ->
+                    when h.report().level() < ClusterVersion.MINIMUM.serverLevel() ->
                     new Reply.Answered(tooOld(h.server()));
             case Ask.Of(Query query) ->
                     new Reply.Answered(leadership.heard(query).orElseGet(() -> read(query)));

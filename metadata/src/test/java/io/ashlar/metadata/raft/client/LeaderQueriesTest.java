@@ -37,13 +37,13 @@ class LeaderQueriesTest {
     }
 
     @Test
-    void theFeatureLevelIsTheLeaders() {
+    void theVersionsAreTheLeaders() {
         assertEquals(
-                new Reply.Answered(new Answer.Abilities(2, 0)),
+                new Reply.Answered(new Answer.Versions(2, 0, "")),
                 ask(
-                        new Query.ShowFeatureLevel(),
-                        new Answer.Abilities(1, 0),
-                        new Answer.Abilities(2, 0)));
+                        new Query.ShowVersions(),
+                        new Answer.Versions(1, 0, ""),
+                        new Answer.Versions(2, 0, "")));
     }
 
     @Test

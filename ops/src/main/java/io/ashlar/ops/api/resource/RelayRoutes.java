@@ -69,8 +69,6 @@ record RelayRoutes(ApiSettings settings, Supplier<RelayMessages.Peers> peers) {
         return switch (decode(body, QueryCodec::fromBytes, QueryCodec::toBytes)) {
             case Ask.Of(Query.ListStores _) -> stores(call);
             case Ask.Of(Query query) -> call.cluster().ask(query);
-            // ShowFeatureLevel has this encoding.
-            case Ask.Abilities() -> call.cluster().ask(new Query.ShowFeatureLevel());
             default -> throw Access.refusal("the requests of daemons");
         };
     }

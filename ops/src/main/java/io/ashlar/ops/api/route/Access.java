@@ -50,7 +50,7 @@ public enum Access {
     /** Returns the access that a query needs, and refuses one that no token may send. */
     static Access of(Query query) {
         return switch (query) {
-            case Query.ShowFeatureLevel _,
+            case Query.ShowVersions _,
                     Query.ShowDeletion _,
                     Query.ShowStatus _,
                     Query.ListServers _,

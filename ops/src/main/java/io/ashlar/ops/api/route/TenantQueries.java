@@ -58,7 +58,7 @@ final class TenantQueries {
     /** Answers a query that the token's role allows. One without a rule here is refused. */
     Answer answer(Query query) {
         return switch (query) {
-            case Query.ShowFeatureLevel _, Query.ShowDeletion _ -> group.ask(query);
+            case Query.ShowVersions _, Query.ShowDeletion _ -> group.ask(query);
             case Query.ShowStatus q -> status(q);
             case Query.ListServers q -> servers(q);
             case Query.ShowUsage q -> usage(q);
@@ -216,7 +216,7 @@ final class TenantQueries {
                         List.of(),
                         List.of(),
                         select(report.volumes(), use -> token.covers(use.volume())),
-                        report.abilities(),
+                        report.level(),
                         Set.of(),
                         report.load()
                                 .nbd()

@@ -62,9 +62,8 @@ final class FailFastClient implements MetadataClient {
             return;
         }
         boolean tooOld =
-                switch (group.ask(new Query.ShowFeatureLevel())) {
-                    case Answer.Abilities leader ->
-                            leader.events() < ClusterVersion.MINIMUM.level();
+                switch (group.ask(new Query.ShowVersions())) {
+                    case Answer.Versions leader -> leader.level() < ClusterVersion.MINIMUM.level();
                     case Answer.Rejected no -> no.code() == ErrorCode.WRONG_VERSION;
                     default -> false;
                 };

@@ -4,8 +4,8 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query.ShowFeatureLevel;
 import io.ashlar.metadata.api.Query.ShowStatus;
+import io.ashlar.metadata.api.Query.ShowVersions;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.ops.cli.session.GroupProbe;
@@ -60,7 +60,7 @@ public final class StatusCommand implements Runnable {
 
     private static ClusterVersion version(MetadataClient metadata) {
         try {
-            return metadata.ask(new ShowFeatureLevel(), Answer.Abilities.class).clusterVersion();
+            return metadata.ask(new ShowVersions(), Answer.Versions.class).clusterVersion();
         } catch (StorageException e) {
             if (e.code() != ErrorCode.DENIED) {
                 throw e;

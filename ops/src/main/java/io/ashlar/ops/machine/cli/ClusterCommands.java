@@ -84,7 +84,7 @@ public record ClusterCommands(Session session) {
                             description =
                                     "Accepts unreachable metadata peers and servers, which can then only return upgraded.")
                     boolean force) {
-        if (session.ask(new Query.ShowFeatureLevel(), Answer.Abilities.class).events()
+        if (session.ask(new Query.ShowVersions(), Answer.Versions.class).level()
                 < ClusterVersion.LATEST.level()) {
             throw new StorageException(
                     ErrorCode.WRONG_VERSION,

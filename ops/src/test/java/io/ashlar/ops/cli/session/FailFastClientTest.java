@@ -26,8 +26,8 @@ class FailFastClientTest {
     @Test
     void aGroupBeforeThePreviousReleaseGetsNoCommand() {
         FaultyClient old = new FaultyClient();
-        old.on(Query.ShowFeatureLevel.class)
-                .answer(_ -> new Answer.Abilities(ClusterVersion.MINIMUM.level() - 1, 0));
+        old.on(Query.ShowVersions.class)
+                .answer(_ -> new Answer.Versions(ClusterVersion.MINIMUM.level() - 1, 0, ""));
         PeerSurvey survey =
                 new MetadataGroup(List.of(new HostPort("127.0.0.1", 1)), Optional.empty()).survey();
 

@@ -24,7 +24,7 @@ class StatusVersionTest {
 
     @Test
     void theApiOfThePreviousReleaseRefusesTheQuery() throws IOException {
-        group.on(Query.ShowFeatureLevel.class).refuse(ErrorCode.DENIED, "a request of daemons");
+        group.on(Query.ShowVersions.class).refuse(ErrorCode.DENIED, "a request of daemons");
 
         assertEquals("0.3.0", clusterVersion());
     }

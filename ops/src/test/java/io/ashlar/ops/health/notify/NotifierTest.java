@@ -75,7 +75,7 @@ final class NotifierTest {
                                             new DeviceId(new UUID(3, n)), "/disk", 1L << 40))));
             catalog.ask(
                     new Query.Heartbeat(
-                            server(n), 1, ServerReport.NONE.withAbilities(ServerReport.ABILITIES)));
+                            server(n), 1, ServerReport.NONE.withLevel(ServerReport.LEVEL)));
         }
         for (String name : List.of("db", "web")) {
             submit(

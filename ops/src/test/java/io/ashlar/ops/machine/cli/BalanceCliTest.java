@@ -50,8 +50,7 @@ class BalanceCliTest extends CommandRunner {
             spaces.add(new ServerReport.DeviceSpace(id, used, 4 * GIB - used));
         }
         catalog.register(1, "s1", "zone", devices.toArray(Command.OfferedDevice[]::new));
-        catalog.heartbeat(
-                1, new ServerReport("", List.of(), spaces).withAbilities(ServerReport.ABILITIES));
+        catalog.heartbeat(1, new ServerReport("", List.of(), spaces).withLevel(ServerReport.LEVEL));
     }
 
     @Test

@@ -50,7 +50,7 @@ class SpaceCliTest extends CommandRunner {
                             List.of(
                                     new ServerReport.DeviceSpace(OLD, 16 * MIB, 1008 * MIB),
                                     new ServerReport.DeviceSpace(NEW, 0, 1024 * MIB)))
-                    .withAbilities(ServerReport.ABILITIES);
+                    .withLevel(ServerReport.LEVEL);
 
     /** The coordinator flattens at once. */
     private void flatten(VolumeId id) {
