@@ -9,11 +9,11 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Position;
+import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.NewBeginning;
 import io.ashlar.metadata.catalog.apply.Applier;
 import io.ashlar.metadata.codec.RowMessages;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.event.MemberEvent;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.LossHistory;
@@ -69,8 +69,8 @@ class ChangedSinceTest {
                 .put(
                         VOLUME,
                         TestValues.volume(row(), 1 << 20, new VolumePolicy(2, 1)).withLease(lease));
-        MemberEvent activated =
-                new MemberEvent.Activated(
+        Command.MemberChange activated =
+                new Command.Activate(
                         EXTENT, epoch, row().setVersion(), row().inSync(), kept + 1, lossy);
         Applier.apply(tables, new Event.MembersChanged(List.of(activated)));
         assertEquals(epoch, row().history().getLast().epoch());

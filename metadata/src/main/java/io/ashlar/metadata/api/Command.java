@@ -603,8 +603,7 @@ public sealed interface Command {
     }
 
     /**
-     * A compare-and-set on one extent's in-sync set. It succeeds or fails independently of the
-     * other changes in its batch.
+     * A compare-and-set on one extent's in-sync set. It succeeds or fails independently of the other changes in its batch. It is applied only if the volume's lease epoch and the set's version match. That rejects a delayed proposal from a replaced coordinator (hazard H2 in protocol.md). The log stores it unchanged.
      */
     sealed interface MemberChange {
 
@@ -621,6 +620,9 @@ public sealed interface Command {
     /**
      * Completes a new coordinator's takeover of an extent. It records the mirrors that stay in
      * sync, and the first sequence number of the new epoch.
+     *
+     * @param keep a non-empty subset of the in-sync set, without duplicates
+     * @param lossy whether unflushed writes may have been lost (guarantee P5 in protocol.md)
      */
     record Activate(
             ExtentId extent,
@@ -631,11 +633,11 @@ public sealed interface Command {
             boolean lossy)
             implements MemberChange {}
 
-    /** Removes a mirror that missed a write from the in-sync set. */
+    /** Removes a mirror that missed a write from the in-sync set, unless it is the last member. */
     record RemoveMember(ExtentId extent, long epoch, long setVersion, MirrorId mirror)
             implements MemberChange {}
 
-    /** Adds a resynced mirror to the in-sync set. */
+    /** Adds a resynced mirror of the extent to its in-sync set. */
     record AddMember(ExtentId extent, long epoch, long setVersion, MirrorId mirror)
             implements MemberChange {}
 
@@ -644,7 +646,7 @@ public sealed interface Command {
      * protocol.md). The in-sync set and its version do not change.
      *
      * @param losses the number of losses that clients were told about. Each takeover that may have
-     *     lost writes (a lossy activation) counts as one
+     *     lost writes (a lossy activation) counts as one. It must exceed the recorded number, but not that of the extent's lossy activations
      * @param publication the publication whose client was told; 0 for all clients
      */
     record RecordLossTold(

@@ -9,6 +9,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.apply.Applier;
 import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.catalog.apply.Renumbering;
@@ -26,7 +27,6 @@ import io.ashlar.metadata.catalog.rules.SourceRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.LeaseBasis;
-import io.ashlar.metadata.event.MemberEvent;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.DeviceRow;
@@ -492,7 +492,7 @@ public final class Chronicle {
 
     private Supplier<List<NewsRow>> members(Event.MembersChanged e) {
         Map<ExtentId, ExtentRow> before = new LinkedHashMap<>();
-        for (MemberEvent change : e.changes()) {
+        for (Command.MemberChange change : e.changes()) {
             tables.extents()
                     .get(change.extent())
                     .ifPresent(row -> before.putIfAbsent(row.id(), row));

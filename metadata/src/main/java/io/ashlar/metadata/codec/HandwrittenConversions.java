@@ -6,7 +6,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.event.MemberEvent;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.JobRow;
@@ -28,6 +27,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.model.replication.settings.MemberSchedule;
 import io.ashlar.metadata.proto.Events;
+import io.ashlar.metadata.proto.Members;
 import io.ashlar.metadata.proto.ProblemMessages;
 import io.ashlar.metadata.proto.ReplicationRows;
 import io.ashlar.metadata.proto.Requests;
@@ -156,14 +156,7 @@ final class HandwrittenConversions {
         if (type == Command.MemberChange.class) {
             return of(
                     Command.MemberChange.class,
-                    Requests.MemberChange.class,
-                    MemberCodec::encode,
-                    MemberCodec::decode);
-        }
-        if (type == MemberEvent.class) {
-            return of(
-                    MemberEvent.class,
-                    Events.MemberEvent.class,
+                    Members.MemberChange.class,
                     MemberCodec::encode,
                     MemberCodec::decode);
         }

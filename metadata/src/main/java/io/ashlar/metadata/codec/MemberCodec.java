@@ -3,68 +3,16 @@ package io.ashlar.metadata.codec;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.event.MemberEvent;
-import io.ashlar.metadata.proto.Events;
-import io.ashlar.metadata.proto.Requests;
+import io.ashlar.metadata.proto.Members;
 
 /** Encodes and decodes changes of in-sync sets, in commands and in events. */
 final class MemberCodec {
 
     private MemberCodec() {}
 
-    static Events.MemberEvent encode(MemberEvent event) {
-        Events.MemberEvent.Builder p =
-                Events.MemberEvent.newBuilder()
-                        .setExtent(event.extent().value())
-                        .setEpoch(event.epoch())
-                        .setSetVersion(event.setVersion());
-        switch (event) {
-            case MemberEvent.Activated a ->
-                    p.getActivatedBuilder()
-                            .addAllKeep(ExtentCodec.mirrors(a.keep()))
-                            .setFirstSeq(a.firstSeq())
-                            .setLossy(a.lossy());
-            case MemberEvent.MemberRemoved r -> p.getRemovedBuilder().setMirror(r.mirror().value());
-            case MemberEvent.MemberAdded a -> p.getAddedBuilder().setMirror(a.mirror().value());
-            case MemberEvent.LossTold t ->
-                    p.getLossToldBuilder().setLosses(t.losses()).setPublication(t.publication());
-        }
-        return p.build();
-    }
-
-    static MemberEvent decode(Events.MemberEvent p) {
-        ExtentId extent = new ExtentId(p.getExtent());
-        long epoch = p.getEpoch();
-        long version = p.getSetVersion();
-        return switch (p.getKindCase()) {
-            case ACTIVATED ->
-                    new MemberEvent.Activated(
-                            extent,
-                            epoch,
-                            version,
-                            ExtentCodec.mirrorIds(p.getActivated().getKeepList()),
-                            p.getActivated().getFirstSeq(),
-                            p.getActivated().getLossy());
-            case REMOVED ->
-                    new MemberEvent.MemberRemoved(
-                            extent, epoch, version, new MirrorId(p.getRemoved().getMirror()));
-            case ADDED ->
-                    new MemberEvent.MemberAdded(
-                            extent, epoch, version, new MirrorId(p.getAdded().getMirror()));
-            case LOSS_TOLD ->
-                    new MemberEvent.LossTold(
-                            extent,
-                            epoch,
-                            version,
-                            p.getLossTold().getLosses(),
-                            p.getLossTold().getPublication());
-            case KIND_NOT_SET -> throw Parsing.unknownKind("member event");
-        };
-    }
-
-    static Requests.MemberChange encode(Command.MemberChange change) {
-        Requests.MemberChange.Builder p =
-                Requests.MemberChange.newBuilder()
+    static Members.MemberChange encode(Command.MemberChange change) {
+        Members.MemberChange.Builder p =
+                Members.MemberChange.newBuilder()
                         .setExtent(change.extent().value())
                         .setEpoch(change.epoch())
                         .setSetVersion(change.setVersion());
@@ -82,7 +30,7 @@ final class MemberCodec {
         return p.build();
     }
 
-    static Command.MemberChange decode(Requests.MemberChange p) {
+    static Command.MemberChange decode(Members.MemberChange p) {
         ExtentId extent = new ExtentId(p.getExtent());
         long epoch = p.getEpoch();
         long version = p.getSetVersion();

@@ -11,6 +11,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.Assignment;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.CertificateRow;
@@ -396,7 +397,7 @@ public sealed interface Event {
     record LeaseReleased(VolumeId volume, Holder holder, long epoch) implements Event {}
 
     /** In-sync sets changed. Each change is checked and applied independently. */
-    record MembersChanged(List<MemberEvent> changes) implements Event {}
+    record MembersChanged(List<Command.MemberChange> changes) implements Event {}
 
     /**
      * The flushed positions of extents advanced. The log encodes this as a {@link MembersChanged}

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.event;
 
+import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.Publications;
@@ -136,7 +137,7 @@ final class EventLevels {
         return next.hosts().isEmpty() ? 4 : 8;
     }
 
-    private static boolean namesPublication(MemberEvent change) {
-        return change instanceof MemberEvent.LossTold told && told.publication() != 0;
+    private static boolean namesPublication(Command.MemberChange change) {
+        return change instanceof Command.RecordLossTold told && told.publication() != 0;
     }
 }

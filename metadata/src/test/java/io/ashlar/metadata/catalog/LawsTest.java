@@ -9,6 +9,7 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.catalog.apply.Applier;
 import io.ashlar.metadata.catalog.apply.Indexes;
@@ -21,7 +22,6 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.RecoveryRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.event.MemberEvent;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeletedVolume;
@@ -267,7 +267,7 @@ class LawsTest {
         int tried = 0;
         for (int i = 0; i < COMMANDS; i++) {
             drawn.step();
-            for (MemberEvent stale : stale(tables, drawn)) {
+            for (Command.MemberChange stale : stale(tables, drawn)) {
                 ExtentRow before = tables.extents().get(stale.extent()).orElseThrow();
                 Outcome outcome = Applier.apply(tables, new Event.MembersChanged(List.of(stale)));
                 assertInstanceOf(Outcome.Applied.class, outcome);
@@ -278,8 +278,8 @@ class LawsTest {
         assertTrue(tried > COMMANDS, "too few stale events: " + tried);
     }
 
-    private static List<MemberEvent> stale(TablesView tables, Drawn drawn) {
-        List<MemberEvent> stale = new ArrayList<>();
+    private static List<Command.MemberChange> stale(TablesView tables, Drawn drawn) {
+        List<Command.MemberChange> stale = new ArrayList<>();
         drawn.anExtent()
                 .ifPresent(row -> {
                     long epoch = tables.volumes().get(row.volume()).orElseThrow().lease().epoch();
@@ -287,11 +287,11 @@ class LawsTest {
                     long version = row.setVersion();
                     MirrorId m = row.inSync().getFirst();
                     long off = 1L + drawn.upTo(3);
-                    stale.add(new MemberEvent.MemberRemoved(id, epoch - off, version, m));
-                    stale.add(new MemberEvent.MemberRemoved(id, epoch + off, version, m));
-                    stale.add(new MemberEvent.MemberAdded(id, epoch, version - off, m));
+                    stale.add(new Command.RemoveMember(id, epoch - off, version, m));
+                    stale.add(new Command.RemoveMember(id, epoch + off, version, m));
+                    stale.add(new Command.AddMember(id, epoch, version - off, m));
                     stale.add(
-                            new MemberEvent.Activated(
+                            new Command.Activate(
                                     id, epoch, version + off, row.inSync(), 1, false));
                 });
         return stale;

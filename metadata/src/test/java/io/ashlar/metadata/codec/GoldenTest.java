@@ -18,7 +18,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.event.MemberEvent;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterRow;
@@ -167,7 +166,7 @@ class GoldenTest {
                         checkEntry(
                                 "a00601a26a10520e0a0c0802100318043a0408051006",
                                 new Event.MembersChanged(
-                                        List.of(new MemberEvent.LossTold(extent, 3, 4, 5, 6)))),
+                                        List.of(new Command.RecordLossTold(extent, 3, 4, 5, 6)))),
                 () ->
                         checkEntry(
                                 "a00601a26a1b9a04180a160801100418052201612a0264623207080210031a0162",

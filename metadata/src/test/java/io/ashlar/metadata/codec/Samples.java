@@ -22,7 +22,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.LeaseBasis;
-import io.ashlar.metadata.event.MemberEvent;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.Assignment;
 import io.ashlar.metadata.model.AttachedClient;
@@ -521,11 +520,11 @@ public final class Samples {
                 new Event.LeaseReleased(VOLUME, HOLDER, 9),
                 new Event.MembersChanged(
                         List.of(
-                                new MemberEvent.Activated(
+                                new Command.Activate(
                                         EXTENT, 9, 8, List.of(MIRROR, OTHER), 77, true),
-                                new MemberEvent.MemberRemoved(EXTENT, 9, 9, MIRROR),
-                                new MemberEvent.MemberAdded(EXTENT, 9, 10, MIRROR))),
-                new Event.MembersChanged(List.of(new MemberEvent.LossTold(EXTENT, 9, 10, 2, 0))),
+                                new Command.RemoveMember(EXTENT, 9, 9, MIRROR),
+                                new Command.AddMember(EXTENT, 9, 10, MIRROR))),
+                new Event.MembersChanged(List.of(new Command.RecordLossTold(EXTENT, 9, 10, 2, 0))),
                 new Event.MirrorsPlanned(
                         EXTENT,
                         6,

@@ -2,14 +2,14 @@ package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Command.Activate;
+import io.ashlar.metadata.api.Command.AddMember;
+import io.ashlar.metadata.api.Command.RecordLossTold;
+import io.ashlar.metadata.api.Command.RemoveMember;
 import io.ashlar.metadata.catalog.apply.Outcome.Applied;
 import io.ashlar.metadata.catalog.rules.IdleRule;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.event.MemberEvent;
-import io.ashlar.metadata.event.MemberEvent.Activated;
-import io.ashlar.metadata.event.MemberEvent.LossTold;
-import io.ashlar.metadata.event.MemberEvent.MemberAdded;
-import io.ashlar.metadata.event.MemberEvent.MemberRemoved;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LossHistory;
@@ -30,7 +30,7 @@ final class MemberChanges {
                         e.changes().stream().map(change -> apply(tables, change)).toList()));
     }
 
-    private static Answer.MemberResult apply(Tables tables, MemberEvent change) {
+    private static Answer.MemberResult apply(Tables tables, Command.MemberChange change) {
         Optional<ExtentRow> found = tables.extents().get(change.extent());
         if (found.isEmpty()) {
             return new Answer.MemberResult(false, 0, List.of());
@@ -46,10 +46,10 @@ final class MemberChanges {
         }
         Optional<ExtentRow> next =
                 switch (change) {
-                    case Activated a -> activated(tables, row, a);
-                    case MemberRemoved r -> removed(row, r.mirror());
-                    case MemberAdded a -> added(row, a.mirror());
-                    case LossTold t ->
+                    case Activate a -> activated(tables, row, a);
+                    case RemoveMember r -> removed(row, r.mirror());
+                    case AddMember a -> added(row, a.mirror());
+                    case RecordLossTold t ->
                             t.publication() == 0
                                     ? lossReported(row, t.losses())
                                     : reportedTo(volume, row, t);
@@ -58,7 +58,7 @@ final class MemberChanges {
         return new Answer.MemberResult(next.isPresent(), leaseEpoch, List.of(next.orElse(row)));
     }
 
-    private static Optional<ExtentRow> activated(Tables tables, ExtentRow row, Activated a) {
+    private static Optional<ExtentRow> activated(Tables tables, ExtentRow row, Activate a) {
         if (a.keep().isEmpty() || !row.inSync().containsAll(a.keep())) {
             return Optional.empty();
         }
@@ -141,7 +141,8 @@ final class MemberChanges {
     }
 
     /** The losses count as reported once every publication that can write was told. */
-    private static Optional<ExtentRow> reportedTo(VolumeRow volume, ExtentRow row, LossTold t) {
+    private static Optional<ExtentRow> reportedTo(
+            VolumeRow volume, ExtentRow row, RecordLossTold t) {
         if (t.losses() != row.lossyActivations() || !row.lossUntoldTo(t.publication())) {
             return Optional.empty();
         }

@@ -5,9 +5,7 @@ import static io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.event.MemberEvent;
 import java.util.HashSet;
-import java.util.List;
 
 /**
  * Turns a coordinator's requests to change in-sync sets into log events. Their preconditions (the
@@ -27,25 +25,15 @@ final class MemberPlans {
                     "a batch has 1 to %s changes, not %s"
                             .formatted(MAX_CHANGES, c.changes().size()));
         }
-        List<MemberEvent> events = c.changes().stream().map(MemberPlans::event).toList();
-        return new Proposed(new Event.MembersChanged(events));
+        for (Command.MemberChange change : c.changes()) {
+            if (change instanceof Command.Activate activation) {
+                check(activation);
+            }
+        }
+        return new Proposed(new Event.MembersChanged(c.changes()));
     }
 
-    private static MemberEvent event(Command.MemberChange change) {
-        return switch (change) {
-            case Command.Activate a -> activated(a);
-            case Command.RemoveMember r ->
-                    new MemberEvent.MemberRemoved(
-                            r.extent(), r.epoch(), r.setVersion(), r.mirror());
-            case Command.AddMember a ->
-                    new MemberEvent.MemberAdded(a.extent(), a.epoch(), a.setVersion(), a.mirror());
-            case Command.RecordLossTold t ->
-                    new MemberEvent.LossTold(
-                            t.extent(), t.epoch(), t.setVersion(), t.losses(), t.publication());
-        };
-    }
-
-    private static MemberEvent activated(Command.Activate a) {
+    private static void check(Command.Activate a) {
         if (a.firstSeq() < 1
                 || a.keep().isEmpty()
                 || new HashSet<>(a.keep()).size() < a.keep().size()) {
@@ -53,7 +41,5 @@ final class MemberPlans {
                     "extent %s cannot be activated with the set %s from seq %s"
                             .formatted(a.extent(), a.keep(), a.firstSeq()));
         }
-        return new MemberEvent.Activated(
-                a.extent(), a.epoch(), a.setVersion(), a.keep(), a.firstSeq(), a.lossy());
     }
 }
