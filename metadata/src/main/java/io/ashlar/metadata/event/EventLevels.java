@@ -2,9 +2,7 @@ package io.ashlar.metadata.event;
 
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ClusterVersion;
-import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.Publications;
-import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -79,8 +77,7 @@ final class EventLevels {
             case Event.VolumeCreated e -> ofCreation(e.volume());
             case Event.VolumeConfigured e -> ofChange(e.next());
             case Event.VolumePublished e -> of(e.next());
-            case Event.SnapshotPublished e ->
-                    RequiredAuthentication.isRecordedIn(e.next()) ? 11 : 8;
+            case Event.SnapshotPublished e -> e.next().recordsAuthentication() ? 11 : 8;
             case Event.VolumeDeleted e when e.keepSnapshots() -> 7;
             case Event.SnapshotTaken e when e.sizeBytes() != 0 -> 7;
             case Event.BackupRecorded e -> e.backup().otherStores().isEmpty() ? 7 : V0_4_0;
@@ -128,10 +125,10 @@ final class EventLevels {
     }
 
     private static int of(Publications next) {
-        if (RequiredAuthentication.isRecordedIn(next)) {
+        if (next.recordsAuthentication()) {
             return 11;
         }
-        if (next.rows().stream().anyMatch(NumberedSubsystems::isNumbered)) {
+        if (next.rows().stream().anyMatch(Publications.Publication::isNumbered)) {
             return 9;
         }
         return next.hosts().isEmpty() ? 4 : 8;

@@ -1,5 +1,8 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.id.NodeNqn;
+import io.ashlar.common.id.PublicationNqn;
+import io.ashlar.common.id.SubsystemNqn;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -38,6 +41,27 @@ public record Publications(long changes, List<Publication> rows) {
         public String storedNode() {
             return node;
         }
+
+        /** Whether its NVMe host is admitted only after it has authenticated. */
+        public boolean requiresAuthentication() {
+            return StoredNode.of(this).authenticated();
+        }
+
+        /** Whether its subsystem's NQN has a number, which no ended publication had. */
+        public boolean isNumbered() {
+            return StoredNode.of(this).subsystem() != 0;
+        }
+
+        /** Returns the NQN under which its host uses a volume or snapshot. */
+        public PublicationNqn nqn(SubsystemNqn base) {
+            return new PublicationNqn(base, StoredNode.of(this).subsystem());
+        }
+
+        private Publication withAuthentication(boolean required, long changes) {
+            long next = required ? changes : number;
+            StoredNode stored = new StoredNode(node(), StoredNode.of(this).subsystem(), required);
+            return new Publication(next, stored.text(next), readOnly, shared);
+        }
     }
 
     /** Copies the list. */
@@ -75,6 +99,59 @@ public record Publications(long changes, List<Publication> rows) {
         Publication added = new Publication(changes + 1, node, readOnly, shared);
         return new Publications(
                 changes + 1, Stream.concat(rows.stream(), Stream.of(added)).toList());
+    }
+
+    /**
+     * Returns whether a new publication needs a numbered subsystem, because it could otherwise
+     * admit the writes of an ended one. The list does not record which nodes had those. A
+     * Kubernetes node has the number in its own NQN.
+     *
+     * @param rewriteChanges the changes of the list that only rewrites are known to have made
+     */
+    public boolean needsNumber(long rewriteChanges, String node, boolean readOnly) {
+        boolean anyEnded = changes - rewriteChanges > rows.size();
+        return anyEnded && !readOnly && isHost(node) && !NodeNqn.isNodeId(node);
+    }
+
+    /** Returns a copy with a new writable publication that has a numbered subsystem. */
+    public Publications withNumbered(String host, boolean shared) {
+        long number = changes + 1;
+        return with(new StoredNode(host, number, false).text(number), false, shared);
+    }
+
+    /** Returns whether this host has a publication that requires authentication. */
+    public boolean requiresAuthentication(String host) {
+        return of(host).filter(Publication::requiresAuthentication).isPresent();
+    }
+
+    /** Returns whether a stored node name shows that authentication is or was required. */
+    public boolean recordsAuthentication() {
+        return rows.stream()
+                .anyMatch(row -> {
+                    StoredNode stored = StoredNode.of(row);
+                    return stored.authenticated()
+                            || (stored.subsystem() != 0 && stored.subsystem() != row.number());
+                });
+    }
+
+    /**
+     * Returns a copy in which a host's publication requires authentication, or does not.
+     *
+     * <p>A publication that gains the requirement gets a new number, and keeps its subsystem NQN.
+     * The coordinator then fences all its attachments, including those of a server that has not
+     * heard of the change.
+     *
+     * @param next the change counter of the result
+     */
+    public Publications withAuthentication(String host, boolean required, long next) {
+        return new Publications(
+                next,
+                rows.stream()
+                        .map(row ->
+                                row.node().equals(host)
+                                        ? row.withAuthentication(required, next)
+                                        : row)
+                        .toList());
     }
 
     /** Returns a copy without this node. */

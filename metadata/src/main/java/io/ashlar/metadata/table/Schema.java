@@ -31,7 +31,6 @@ import io.ashlar.metadata.model.Receipt;
 import io.ashlar.metadata.model.ReceiptNumber;
 import io.ashlar.metadata.model.ReceiptRange;
 import io.ashlar.metadata.model.ReceiverRow;
-import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.RunnerRow;
@@ -193,7 +192,7 @@ public final class Schema {
                     KeyFormat.VOLUME_SNAPSHOT,
                     message(SnapshotRow.class),
                     row ->
-                            RequiredAuthentication.isRecordedIn(row.publications())
+                            row.publications().recordsAuthentication()
                                     ? StorageFormat.SELECTORS_DRILLS_AND_AUTHENTICATION
                                     : StorageFormat.SNAPSHOTS);
 
@@ -641,7 +640,7 @@ public final class Schema {
         if (row.policy().allowsSingleCopy() || row.policy().minCopiesDeferred()) {
             return StorageFormat.SAFE_DEFAULTS;
         }
-        if (RequiredAuthentication.isRecordedIn(row.publications())) {
+        if (row.publications().recordsAuthentication()) {
             return StorageFormat.SELECTORS_DRILLS_AND_AUTHENTICATION;
         }
         if (row.blockBytes() != VolumeRow.DEFAULT_BLOCK_BYTES

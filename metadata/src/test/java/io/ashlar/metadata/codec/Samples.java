@@ -76,7 +76,6 @@ import io.ashlar.metadata.model.MoveView;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
-import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.NvmeConnection;
 import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.OperationAttempt;
@@ -652,7 +651,7 @@ public final class Samples {
                 new Event.HoldReleased(UUID_1),
                 new Event.VolumePublished(
                         VOLUME,
-                        NumberedSubsystems.with(new Publications(2, List.of()), "nqn.host", true)),
+                        new Publications(2, List.of()).withNumbered("nqn.host", true)),
                 new Event.TokenCreated(TOKEN.withStorage(STORAGE)),
                 new Event.CertificatesReported(
                         CERTIFICATES, List.of(new DaemonName(DaemonName.Kind.API, "a:1"))),

@@ -5,7 +5,6 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.NodeNqn;
 import io.ashlar.common.id.SubsystemNqn;
-import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.NvmePaths;
 import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.Publications.Publication;
@@ -116,7 +115,7 @@ final class BenchCommand implements Runnable {
 
         SubsystemNqn base =
                 new SubsystemNqn(session.clusterId(), view.volume().id(), Optional.empty());
-        String nqn = NumberedSubsystems.nqn(base, publication).toString();
+        String nqn = publication.nqn(base).toString();
         String hostNqn =
                 NodeNqn.isNodeId(host) ? new NodeNqn(host, publication.number()).toString() : host;
         List<HostPort> addresses =

@@ -3,7 +3,6 @@ package io.ashlar.ops.volume;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.model.Publications;
-import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.report.Report;
@@ -26,7 +25,7 @@ public record HostPublicationReport(@JsonUnwrapped NvmeReport target, boolean re
                         .map(SnapshotRow::publications)
                         .findFirst()
                         .orElse(view.volume().publications());
-        return new HostPublicationReport(target, RequiredAuthentication.of(list, target.host()));
+        return new HostPublicationReport(target, list.requiresAuthentication(target.host()));
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.DiskIdentity;
-import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.NvmePaths;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -84,7 +83,7 @@ public record NvmeReport(
                                 name,
                                 row.node(),
                                 row.readOnly(),
-                                NumberedSubsystems.nqn(nqn, row).toString(),
+                                row.nqn(nqn).toString(),
                                 uuid.toString(),
                                 "/dev/disk/by-id/nvme-uuid." + uuid,
                                 addresses))

@@ -17,12 +17,10 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.DiskIdentity;
-import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.PublishedSubsystem;
-import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -239,7 +237,7 @@ public final class SubsystemCatalog implements SubsystemDirectory {
                     opened(
                             view,
                             uuid,
-                            RequiredAuthentication.of(publication),
+                            publication.requiresAuthentication(),
                             volume ->
                                     publication.readOnly() ? new ReadOnlyVolume(volume) : volume));
         }
@@ -255,7 +253,7 @@ public final class SubsystemCatalog implements SubsystemDirectory {
                 refuse(found, ErrorCode.FENCED, "is not published to " + host);
             } else {
                 boolean required =
-                        RequiredAuthentication.of(ofHost(row.get().publications()).orElseThrow());
+                        ofHost(row.get().publications()).orElseThrow().requiresAuthentication();
                 opener.open(
                         found.view(),
                         row.get(),
@@ -280,7 +278,7 @@ public final class SubsystemCatalog implements SubsystemDirectory {
          * omits the number could be repeating the writes of any earlier publication.
          */
         private boolean isNamed(Publication row) {
-            if (!subsystem.equals(NumberedSubsystems.nqn(subsystem.base(), row))) {
+            if (!subsystem.equals(row.nqn(subsystem.base()))) {
                 return false;
             }
             return NodeNqn.parse(host)

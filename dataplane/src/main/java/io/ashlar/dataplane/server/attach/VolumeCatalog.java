@@ -20,7 +20,6 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.Publications;
-import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -253,7 +252,7 @@ public final class VolumeCatalog implements VolumeDirectory {
     /** A publication's number is no secret, so it must not replace the host's authentication. */
     private static boolean requiresAuthentication(Publications publications, long number) {
         return publications.rows().stream()
-                .anyMatch(row -> row.number() == number && RequiredAuthentication.of(row));
+                .anyMatch(row -> row.number() == number && row.requiresAuthentication());
     }
 
     private static String refusal(String volume, Publications publications) {

@@ -13,7 +13,6 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.Publications;
-import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
@@ -89,8 +88,7 @@ final class VolumeCatalogTest {
         if (query instanceof Query.ShowVolume) {
             Publications shared =
                     Publications.NONE.with("node", false, true).with("nqn.host", false, true);
-            VolumeRow row =
-                    volume(4, "guarded", RequiredAuthentication.with(shared, "nqn.host", true, 3));
+            VolumeRow row = volume(4, "guarded", shared.withAuthentication("nqn.host", true, 3));
             return new Answer.Volume(
                     new VolumeView(
                             row, List.of(), Map.of(), Map.of(), List.of(), List.of(), false));

@@ -13,10 +13,8 @@ import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.HostSubsystem;
-import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
-import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.model.VolumeRow;
@@ -106,7 +104,7 @@ final class PublicationPlans {
         Publications now = target.publications();
         Optional<Publications> added = added(tables, target, c);
         if (c.requireAuthentication().isEmpty()
-                || RequiredAuthentication.of(now, c.node()) == required) {
+                || now.requiresAuthentication(c.node()) == required) {
             return added.map(target::changedTo).orElseGet(() -> target.withoutAddition(tables));
         }
         if (required) {
@@ -114,8 +112,7 @@ final class PublicationPlans {
             checkPaths(tables, leader, target, c.node());
         }
         return target.changedTo(
-                RequiredAuthentication.with(
-                        added.orElse(now), c.node(), required, now.changes() + 1));
+                added.orElse(now).withAuthentication(c.node(), required, now.changes() + 1));
     }
 
     /** The servers would disconnect such paths, and a host without a secret would lose its disk. */
@@ -161,8 +158,8 @@ final class PublicationPlans {
             checkNvme(tables);
         }
         long rewriteChanges = tables.rewriteChanges().get(target.volume().id()).orElse(0L);
-        if (NumberedSubsystems.isNeeded(now, rewriteChanges, c.node(), readOnly)) {
-            return Optional.of(NumberedSubsystems.with(now, c.node(), shared));
+        if (now.needsNumber(rewriteChanges, c.node(), readOnly)) {
+            return Optional.of(now.withNumbered(c.node(), shared));
         }
         return Optional.of(now.with(c.node(), readOnly, shared));
     }

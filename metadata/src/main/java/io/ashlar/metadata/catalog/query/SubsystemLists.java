@@ -8,10 +8,8 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.PathStates;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.HostSubsystem;
-import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.PublishedSubsystem;
-import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
@@ -42,7 +40,7 @@ public final class SubsystemLists {
                     new PublishedSubsystem(
                             nqn(cluster, volume, key),
                             PathStates.listed(tables, volume, servers),
-                            RequiredAuthentication.of(publications(tables, volume, key), host)));
+                            publications(tables, volume, key).requiresAuthentication(host)));
         }
         return List.copyOf(subsystems);
     }
@@ -58,6 +56,6 @@ public final class SubsystemLists {
         SubsystemNqn base = new SubsystemNqn(cluster, key.volume(), key.snapshot());
         return key.snapshot().isPresent()
                 ? PublicationNqn.of(base)
-                : NumberedSubsystems.nqn(base, volume.publications().of(key.host()).orElseThrow());
+                : volume.publications().of(key.host()).orElseThrow().nqn(base);
     }
 }
