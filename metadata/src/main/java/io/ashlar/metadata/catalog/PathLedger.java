@@ -8,6 +8,7 @@ import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.KnownPaths;
 import io.ashlar.metadata.model.NvmeConnection;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -148,7 +149,9 @@ final class PathLedger {
         for (Source source : ended) {
             for (HostSubsystem key : source.connections.keySet()) {
                 Optional<Long> number =
-                        isConnected(key) ? Optional.empty() : tables.published().get(key);
+                        isConnected(key)
+                                ? Optional.empty()
+                                : tables.table(Schema.PUBLISHED).get(key);
                 if (number.isPresent()) {
                     losses.put(key, new Loss(source.process.server(), number.get()));
                     changed = true;
@@ -169,7 +172,7 @@ final class PathLedger {
 
     /** An operator ends the warning by unpublishing, or by forcing the server's removal. */
     private static boolean isOver(TablesView tables, HostSubsystem key, Loss loss) {
-        return !tables.published().get(key).equals(Optional.of(loss.publication()))
+        return !tables.table(Schema.PUBLISHED).get(key).equals(Optional.of(loss.publication()))
                 || tables.servers().get(loss.server()).isEmpty();
     }
 

@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog;
 import io.ashlar.metadata.catalog.rules.StorageQuotaRule;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -38,7 +39,8 @@ final class QuotaCheckQueue {
             if (!waiting.containsKey(row.id())) {
                 long volumes =
                         StorageQuotaRule.limitedPrefixes(tables, tokens, row).stream()
-                                .mapToLong(prefix -> tables.prefixUsage().require(prefix).volumes())
+                                .mapToLong(prefix ->
+                                        tables.table(Schema.PREFIX_USAGE).require(prefix).volumes())
                                 .sum();
                 if (volumes > 0) {
                     waiting.put(row.id(), volumes * NANOS_PER_VOLUME);

@@ -221,7 +221,7 @@ public final class Reader {
     private static Answer volume(TablesView tables, Query.ShowVolume q) {
         Optional<VolumeId> export =
                 q.former()
-                        ? tables.formerNames()
+                        ? tables.table(Schema.FORMER_NAMES)
                                 .get(q.name())
                                 .or(() -> DrillRule.volume(tables, q.name()))
                         : Optional.empty();

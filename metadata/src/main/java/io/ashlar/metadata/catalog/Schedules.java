@@ -10,6 +10,7 @@ import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -158,7 +159,7 @@ public final class Schedules {
     private Set<Long> inFlight(TablesView tables, long nanos, List<Command> due) {
         Set<Long> inFlight = new HashSet<>();
         Set<SnapshotId> found = new HashSet<>();
-        tables.planned()
+        tables.table(Schema.PLANNED)
                 .scan((id, volume) -> {
                     SnapshotRow row = Views.snapshot(tables, volume, id).orElseThrow();
                     found.add(id);

@@ -459,7 +459,7 @@ public final class TableCopy {
                 snapshot.id(),
                 snapshot.volume());
         if (!snapshot.taken()) {
-            tables.planned().put(snapshot.id(), snapshot.volume());
+            tables.table(Schema.PLANNED).put(snapshot.id(), snapshot.volume());
         }
     }
 

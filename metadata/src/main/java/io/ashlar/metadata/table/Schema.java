@@ -153,7 +153,9 @@ public final class Schema {
                                             (int) in.number())),
                     StorageFormat.ORIGINAL);
 
-    /** See {@link TablesView#held()}. */
+    /**
+     * The volumes whose lease each server holds, with the epoch: an index over {@link #VOLUMES}.
+     */
     public static final TableSpec<ServerVolume, Long> HELD =
             declare(
                     "held",
@@ -161,7 +163,10 @@ public final class Schema {
                     KeyFormat.NUMBER.layout(),
                     StorageFormat.ORIGINAL);
 
-    /** See {@link TablesView#published()}. */
+    /**
+     * What is published to each NVMe host, with the publication's number: an index over {@link
+     * #VOLUMES} and {@link #SNAPSHOTS}.
+     */
     public static final TableSpec<HostSubsystem, Long> PUBLISHED =
             declare(
                     "published",
@@ -177,7 +182,7 @@ public final class Schema {
                     KeyFormat.VOLUME.layout(),
                     StorageFormat.ORIGINAL);
 
-    /** The clones of each snapshot; see {@link TablesView#heirs()}. */
+    /** The clones of each snapshot: an index over {@link #VOLUMES}. */
     public static final TableSpec<SnapshotHeir, VolumeId> CLONES =
             declare(
                     "heirs",
@@ -196,7 +201,9 @@ public final class Schema {
                                     ? StorageFormat.SELECTORS_DRILLS_AND_AUTHENTICATION
                                     : StorageFormat.SNAPSHOTS);
 
-    /** See {@link TablesView#planned()}. */
+    /**
+     * The snapshots that are not taken yet, with their volumes: an index over {@link #SNAPSHOTS}.
+     */
     public static final TableSpec<SnapshotId, VolumeId> PLANNED =
             declare(
                     "planned",
@@ -204,7 +211,10 @@ public final class Schema {
                     KeyFormat.VOLUME.layout(),
                     StorageFormat.ORIGINAL);
 
-    /** See {@link TablesView#ended()}. */
+    /**
+     * The most recently removed snapshots, by their slot in a ring buffer. It may differ between
+     * metadata peers, and rows may be missing.
+     */
     public static final TableSpec<Long, EndedSnapshot> ENDED =
             declare(
                     "ended",
@@ -242,7 +252,7 @@ public final class Schema {
                                     ? StorageFormat.ORIGINAL
                                     : StorageFormat.SAFE_DEFAULTS);
 
-    /** See {@link TablesView#formerNames()}. */
+    /** Maps a reserved former name to its volume: an index over {@link #VOLUMES}. */
     public static final TableSpec<String, VolumeId> FORMER_NAMES =
             declare(
                     "former_names",
@@ -254,7 +264,9 @@ public final class Schema {
     public static final TableSpec<Long, TokenRow> TOKENS =
             declare("tokens", KeyFormat.NUMBER, message(TokenRow.class), Schema::formatOfToken);
 
-    /** See {@link TablesView#prefixUsage()}. */
+    /**
+     * Maps the prefix of each metered token to the total of the volumes in {@link #NAMES} under it.
+     */
     public static final TableSpec<String, Quota> PREFIX_USAGE =
             declare(
                     "prefix_usage",
@@ -262,7 +274,7 @@ public final class Schema {
                     message(Quota.class),
                     StorageFormat.NVME_AND_API);
 
-    /** See {@link TablesView#receipts()}. */
+    /** The requests with an idempotency key that have succeeded. */
     public static final TableSpec<TokenKey, Receipt> RECEIPTS =
             declare(
                     "receipts",
@@ -270,7 +282,7 @@ public final class Schema {
                     message(Receipt.class),
                     StorageFormat.NVME_AND_API);
 
-    /** See {@link TablesView#receiptOrder()}. */
+    /** The keys of each token's {@link #RECEIPTS}, oldest first. */
     public static final TableSpec<ReceiptNumber, UUID> RECEIPT_ORDER =
             declare(
                     "receipt_order",
@@ -278,7 +290,7 @@ public final class Schema {
                     KeyFormat.RANDOM_ID.layout(),
                     StorageFormat.NVME_AND_API);
 
-    /** See {@link TablesView#receiptRanges()}. */
+    /** Maps a token's id to its numbers in {@link #RECEIPT_ORDER}. */
     public static final TableSpec<Long, ReceiptRange> RECEIPT_RANGES =
             declare(
                     "receipt_ranges",
@@ -288,7 +300,7 @@ public final class Schema {
                             in -> new ReceiptRange(in.number(), in.number())),
                     StorageFormat.NVME_AND_API);
 
-    /** See {@link TablesView#operations()}. */
+    /** The long operations, grouped by token. */
     public static final TableSpec<TokenKey, StoredOperation> OPERATIONS =
             declare(
                     "operations",
@@ -296,7 +308,7 @@ public final class Schema {
                     message(StoredOperation.class),
                     StorageFormat.NVME_AND_API);
 
-    /** See {@link TablesView#operationOwners()}. */
+    /** Maps an operation's id to its token: an index over {@link #OPERATIONS}. */
     public static final TableSpec<UUID, Long> OPERATION_OWNERS =
             declare(
                     "operation_owners",

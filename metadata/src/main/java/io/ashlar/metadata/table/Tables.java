@@ -4,35 +4,23 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
-import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.HoldRow;
-import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
-import io.ashlar.metadata.model.Quota;
-import io.ashlar.metadata.model.Receipt;
-import io.ashlar.metadata.model.ReceiptNumber;
-import io.ashlar.metadata.model.ReceiptRange;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerVolume;
-import io.ashlar.metadata.model.SnapshotHeir;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.Tally;
-import io.ashlar.metadata.model.TokenKey;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeExtent;
@@ -91,38 +79,13 @@ public interface Tables extends TablesView {
     }
 
     @Override
-    default Table<ServerVolume, Long> held() {
-        return table(Schema.HELD);
-    }
-
-    @Override
     default Table<ExtentId, VolumeId> unsettled() {
         return table(Schema.UNSETTLED);
     }
 
     @Override
-    default Table<SnapshotHeir, VolumeId> heirs() {
-        return table(Schema.CLONES);
-    }
-
-    @Override
-    default Table<HostSubsystem, Long> published() {
-        return table(Schema.PUBLISHED);
-    }
-
-    @Override
     default Table<SnapshotKey, SnapshotRow> snapshots() {
         return table(Schema.SNAPSHOTS);
-    }
-
-    @Override
-    default Table<SnapshotId, VolumeId> planned() {
-        return table(Schema.PLANNED);
-    }
-
-    @Override
-    default Table<Long, EndedSnapshot> ended() {
-        return table(Schema.ENDED);
     }
 
     @Override
@@ -146,58 +109,13 @@ public interface Tables extends TablesView {
     }
 
     @Override
-    default Table<String, VolumeId> formerNames() {
-        return table(Schema.FORMER_NAMES);
-    }
-
-    @Override
     default Table<Long, TokenRow> tokens() {
         return table(Schema.TOKENS);
     }
 
     @Override
-    default Table<String, Quota> prefixUsage() {
-        return table(Schema.PREFIX_USAGE);
-    }
-
-    @Override
-    default Table<TokenKey, Receipt> receipts() {
-        return table(Schema.RECEIPTS);
-    }
-
-    @Override
-    default Table<ReceiptNumber, UUID> receiptOrder() {
-        return table(Schema.RECEIPT_ORDER);
-    }
-
-    @Override
-    default Table<Long, ReceiptRange> receiptRanges() {
-        return table(Schema.RECEIPT_RANGES);
-    }
-
-    @Override
-    default Table<TokenKey, StoredOperation> operations() {
-        return table(Schema.OPERATIONS);
-    }
-
-    @Override
-    default Table<UUID, Long> operationOwners() {
-        return table(Schema.OPERATION_OWNERS);
-    }
-
-    @Override
     default Table<VolumeId, RewriteRow> rewrites() {
         return table(Schema.REWRITES);
-    }
-
-    @Override
-    default Table<UUID, HoldRow> holds() {
-        return table(Schema.HOLDS);
-    }
-
-    @Override
-    default Table<VolumeId, Long> rewriteChanges() {
-        return table(Schema.REWRITE_CHANGES);
     }
 
     @Override

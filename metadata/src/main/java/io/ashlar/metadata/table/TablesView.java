@@ -4,36 +4,24 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
-import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.HoldRow;
-import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
-import io.ashlar.metadata.model.Quota;
-import io.ashlar.metadata.model.Receipt;
-import io.ashlar.metadata.model.ReceiptNumber;
-import io.ashlar.metadata.model.ReceiptRange;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerVolume;
-import io.ashlar.metadata.model.SnapshotHeir;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.Tally;
-import io.ashlar.metadata.model.TokenKey;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeExtent;
@@ -95,13 +83,6 @@ public interface TablesView {
     }
 
     /**
-     * The volumes whose lease each server holds, with the epoch: an index over {@link #volumes()}.
-     */
-    default TableView<ServerVolume, Long> held() {
-        return table(Schema.HELD);
-    }
-
-    /**
      * The extents that may need work from the leader or a coordinator, with their volumes: an index
      * over {@link #extents()}. An extent whose mirrors are all in sync and not retiring is not
      * listed, even if its servers are down. Work for a whole volume is listed under its first
@@ -111,37 +92,9 @@ public interface TablesView {
         return table(Schema.UNSETTLED);
     }
 
-    /** The clones of each snapshot: an index over {@link #volumes()}. */
-    default TableView<SnapshotHeir, VolumeId> heirs() {
-        return table(Schema.CLONES);
-    }
-
-    /**
-     * What is published to each NVMe host, with the publication's number: an index over {@link
-     * #volumes()} and {@link #snapshots()}.
-     */
-    default TableView<HostSubsystem, Long> published() {
-        return table(Schema.PUBLISHED);
-    }
-
     /** The snapshots, grouped by volume. */
     default TableView<SnapshotKey, SnapshotRow> snapshots() {
         return table(Schema.SNAPSHOTS);
-    }
-
-    /**
-     * The snapshots that are not taken yet, with their volumes: an index over {@link #snapshots()}.
-     */
-    default TableView<SnapshotId, VolumeId> planned() {
-        return table(Schema.PLANNED);
-    }
-
-    /**
-     * The most recently removed snapshots, by their slot in a ring buffer. It may differ between
-     * metadata peers, and rows may be missing.
-     */
-    default TableView<Long, EndedSnapshot> ended() {
-        return table(Schema.ENDED);
     }
 
     /** Maps a schedule id to its row. */
@@ -164,62 +117,14 @@ public interface TablesView {
         return table(Schema.BACKUPS);
     }
 
-    /** Maps a reserved former name to its volume: an index over {@link #volumes()}. */
-    default TableView<String, VolumeId> formerNames() {
-        return table(Schema.FORMER_NAMES);
-    }
-
     /** Maps the id of an API token to its row. */
     default TableView<Long, TokenRow> tokens() {
         return table(Schema.TOKENS);
     }
 
-    /**
-     * Maps the prefix of each metered token to the total of the volumes in {@link #names()} under
-     * it.
-     */
-    default TableView<String, Quota> prefixUsage() {
-        return table(Schema.PREFIX_USAGE);
-    }
-
-    /** The requests with an idempotency key that have succeeded. */
-    default TableView<TokenKey, Receipt> receipts() {
-        return table(Schema.RECEIPTS);
-    }
-
-    /** The keys of each token's {@link #receipts()}, oldest first. */
-    default TableView<ReceiptNumber, UUID> receiptOrder() {
-        return table(Schema.RECEIPT_ORDER);
-    }
-
-    /** Maps a token's id to its numbers in {@link #receiptOrder()}. */
-    default TableView<Long, ReceiptRange> receiptRanges() {
-        return table(Schema.RECEIPT_RANGES);
-    }
-
-    /** The long operations, grouped by token. */
-    default TableView<TokenKey, StoredOperation> operations() {
-        return table(Schema.OPERATIONS);
-    }
-
-    /** Maps an operation's id to its token: an index over {@link #operations()}. */
-    default TableView<UUID, Long> operationOwners() {
-        return table(Schema.OPERATION_OWNERS);
-    }
-
     /** See {@link Schema#REWRITES}. */
     default TableView<VolumeId, RewriteRow> rewrites() {
         return table(Schema.REWRITES);
-    }
-
-    /** See {@link Schema#HOLDS}. */
-    default TableView<UUID, HoldRow> holds() {
-        return table(Schema.HOLDS);
-    }
-
-    /** See {@link Schema#REWRITE_CHANGES}. */
-    default TableView<VolumeId, Long> rewriteChanges() {
-        return table(Schema.REWRITE_CHANGES);
     }
 
     /** The most recent cluster events, by number. */

@@ -265,7 +265,7 @@ class DrillsTest extends CatalogFixture {
 
         assertEquals(List.of("db"), volumeNames(new Query.ListVolumes()));
         assertEquals(1, status().volumes());
-        assertEquals(List.of(new Quota(8 * GIB, 1)), tables.prefixUsage().rows());
+        assertEquals(List.of(new Quota(8 * GIB, 1)), tables.table(Schema.PREFIX_USAGE).rows());
         assertEquals(List.of(1L), tables.table(Schema.KEY_USE).rows());
         assertInstanceOf(Answer.Volume.class, catalog.ask(new Query.ShowVolume(name, false, true)));
         refused(ErrorCode.INVALID, Cluster.createVolume(name, GIB, 1));
@@ -383,7 +383,7 @@ class DrillsTest extends CatalogFixture {
                 });
 
         assertEquals(Optional.empty(), tables.volumes().get(temporary));
-        assertEquals(List.of(), tables.held().rows());
+        assertEquals(List.of(), tables.table(Schema.HELD).rows());
         assertEquals(List.of(), tables.table(Schema.RUNNING_DRILLS).rows());
         assertEquals(ending != Ending.SOURCE_DELETED, before.equals(tables.usage().rows()));
         assertEquals(ending == Ending.DEAD_RUNNER || ending == Ending.STOPPED_RUNNER, isOffered(2));

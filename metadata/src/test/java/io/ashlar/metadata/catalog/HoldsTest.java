@@ -22,6 +22,7 @@ import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TemporaryHold;
+import io.ashlar.metadata.table.Schema;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -155,7 +156,7 @@ class HoldsTest {
         cluster.accepted(delete);
 
         assertFalse(cluster.applies(renewal));
-        assertEquals(List.of(), cluster.tables.holds().rows());
+        assertEquals(List.of(), cluster.tables.table(Schema.HOLDS).rows());
     }
 
     @Test
@@ -164,7 +165,7 @@ class HoldsTest {
         SnapshotRow newer = fire();
         IntStream.range(0, HoldRule.MAX_HOLDS)
                 .mapToObj(i -> new HoldRow(new UUID(0, i), newer.key(), "a backup", 0))
-                .forEach(row -> cluster.tables.holds().put(row.id(), row));
+                .forEach(row -> cluster.tables.table(Schema.HOLDS).put(row.id(), row));
 
         assertEquals(HoldRule.MAX_HOLDS, holds().size());
         assertFalse(holds().stream().anyMatch(hold -> hold.id().isEmpty()));

@@ -34,6 +34,7 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.MemoryTables;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -206,7 +207,7 @@ class LawsTest {
                                     assertEquals(taken, row.taken(), "all or none: " + row));
                 });
         Map<SnapshotId, VolumeId> index = new HashMap<>();
-        tables.planned().scan(index::put);
+        tables.table(Schema.PLANNED).scan(index::put);
         assertEquals(planned, index);
         checkNames(tables);
     }
@@ -291,8 +292,7 @@ class LawsTest {
                     stale.add(new Command.RemoveMember(id, epoch + off, version, m));
                     stale.add(new Command.AddMember(id, epoch, version - off, m));
                     stale.add(
-                            new Command.Activate(
-                                    id, epoch, version + off, row.inSync(), 1, false));
+                            new Command.Activate(id, epoch, version + off, row.inSync(), 1, false));
                 });
         return stale;
     }

@@ -26,6 +26,7 @@ import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.catalog.rules.RenameRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.table.Schema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +87,7 @@ class NamingTest {
             assertFalse(cluster.refused(ALREADY_EXISTS, take).contains("'new'"));
         }
         cluster.refused(NOT_FOUND, new Command.DeleteVolume("db", true, true));
-        assertEquals(Optional.of(db), cluster.imported().formerNames().get("db"));
+        assertEquals(Optional.of(db), cluster.imported().table(Schema.FORMER_NAMES).get("db"));
 
         cluster.accepted(rename("new", "db"));
         assertEquals(List.of("new"), cluster.row(db).formerNames());

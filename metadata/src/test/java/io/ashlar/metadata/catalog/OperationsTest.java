@@ -20,6 +20,7 @@ import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.OperationRow.State;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.table.Schema;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -175,7 +176,7 @@ class OperationsTest {
         cluster.now += Duration.ofHours(24).toMillis();
         assertEquals(List.of(), all());
         starts(101, 1);
-        assertEquals(List.of(token), cluster.tables.operationOwners().rows());
+        assertEquals(List.of(token), cluster.tables.table(Schema.OPERATION_OWNERS).rows());
     }
 
     @Test

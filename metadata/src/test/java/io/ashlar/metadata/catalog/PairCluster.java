@@ -366,7 +366,7 @@ final class PairCluster {
     private Map<HostSubsystem, NvmeConnection> connections(ServerId server) {
         Map<HostSubsystem, NvmeConnection> all = new HashMap<>();
         if (!stopped.contains(server)) {
-            tables.published()
+            tables.table(Schema.PUBLISHED)
                     .scan((key, _) -> all.put(key, new NvmeConnection(key, true, false, false)));
         }
         return all;
@@ -389,10 +389,10 @@ final class PairCluster {
     /** Whether all work has ended, and every volume has all its mirrors. */
     boolean isSettled() {
         return tables.rewrites().rows().isEmpty()
-                && tables.holds().rows().isEmpty()
+                && tables.table(Schema.HOLDS).rows().isEmpty()
                 && tables.table(Schema.SOURCES).rows().isEmpty()
                 && replication.isSettled()
-                && tables.planned().rows().isEmpty()
+                && tables.table(Schema.PLANNED).rows().isEmpty()
                 && tables.volumes().rows().stream().noneMatch(row -> DrillVolume.isName(row.name()))
                 && tables.jobs().rows().stream().noneMatch(row -> row.state().running())
                 && tables.volumes().rows().stream().allMatch(this::isSettled);

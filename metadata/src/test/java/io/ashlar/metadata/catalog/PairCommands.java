@@ -281,7 +281,7 @@ final class PairCommands {
                         new DaemonName(DaemonName.Kind.RUNNER, "second"),
                         List.of(new CertificateExpiry("/cert.pem", false, now))),
                 new Command.ReleaseHold(ID));
-        cluster.tables.holds().rows().forEach(row -> add(new Command.ReleaseHold(row.id())));
+        cluster.tables.table(Schema.HOLDS).rows().forEach(row -> add(new Command.ReleaseHold(row.id())));
     }
 
     private void onDrills() {

@@ -104,7 +104,9 @@ final class PairWorkers {
                 .forEach(row ->
                         cluster.accepted(
                                 update(row, row.progress().phase(), written(row), List.of())));
-        tables.holds().rows().forEach(row -> cluster.accepted(new Command.HoldSnapshot(row, true)));
+        tables.table(Schema.HOLDS)
+                .rows()
+                .forEach(row -> cluster.accepted(new Command.HoldSnapshot(row, true)));
     }
 
     SpaceDemand demand() {
@@ -126,7 +128,7 @@ final class PairWorkers {
                         ? Set.of()
                         : SpaceRule.of(tables, cluster.group().view()).grantedFlattens().keySet();
         liveRewrites().forEach(this::rewrite);
-        tables.holds().rows().forEach(this::backUp);
+        tables.table(Schema.HOLDS).rows().forEach(this::backUp);
         tables.jobs().rows().stream().filter(row -> row.state().running()).forEach(this::run);
         tables.table(Schema.DRILLS).get(cluster.job).ifPresent(this::drill);
         if (runs(Work.REPLICATION, cluster.db)) {

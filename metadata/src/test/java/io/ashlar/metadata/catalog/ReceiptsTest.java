@@ -25,6 +25,7 @@ import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.RequestResult;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.TokenKey;
+import io.ashlar.metadata.table.Schema;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +42,10 @@ class ReceiptsTest {
     private final VolumeId db = cluster.make("a-db");
 
     private boolean isKept(long key) {
-        return cluster.tables.receipts().get(new TokenKey(token, new UUID(9, key))).isPresent();
+        return cluster.tables
+                .table(Schema.RECEIPTS)
+                .get(new TokenKey(token, new UUID(9, key)))
+                .isPresent();
     }
 
     @Test
@@ -161,8 +165,8 @@ class ReceiptsTest {
         cluster.accepted(new Command.RevokeToken("tenant"));
         assertTrue(isKept(2999));
         addReceipts(cluster.token("other", Role.VOLUMES, "", Quota.NONE), 1024);
-        assertEquals(1024, cluster.tables.receipts().rows().size());
-        assertEquals(1024, cluster.tables.receiptOrder().rows().size());
-        assertEquals(1, cluster.tables.receiptRanges().rows().size());
+        assertEquals(1024, cluster.tables.table(Schema.RECEIPTS).rows().size());
+        assertEquals(1024, cluster.tables.table(Schema.RECEIPT_ORDER).rows().size());
+        assertEquals(1, cluster.tables.table(Schema.RECEIPT_RANGES).rows().size());
     }
 }

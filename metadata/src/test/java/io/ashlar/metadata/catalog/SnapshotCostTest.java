@@ -17,6 +17,7 @@ import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.MemoryTables;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
@@ -112,7 +113,7 @@ class SnapshotCostTest {
     void afterADeletionThatAnEarlierVersionAppliedAllServersGetFullLists() {
         ManySnapshots cluster = new ManySnapshots(storage, 10, 2, 3);
         cluster.submit(new Command.DeleteSnapshot("v1", "s0"));
-        storage.tables.ended().remove(0L);
+        storage.tables.table(Schema.ENDED).remove(0L);
 
         Map<ServerId, Answer.MirrorsOn> answers = cluster.delete("v0", "s0");
 

@@ -19,6 +19,7 @@ import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotGroup.Stage;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -101,7 +102,7 @@ class SnapshotGroupsTest extends CatalogFixture {
 
         done(cut(log));
         assertEquals(List.of(true, true), taken());
-        assertEquals(List.of(), tables.planned().rows());
+        assertEquals(List.of(), tables.table(Schema.PLANNED).rows());
         assertEquals(
                 new Answer.Snapshots(List.of()),
                 catalog.ask(new Query.AwaitSnapshots(data.id(), Stage.CUT)));
@@ -158,7 +159,7 @@ class SnapshotGroupsTest extends CatalogFixture {
         done(giveUp);
         assertEquals(new Answer.Done(), catalog.submit(giveUp), "a repetition");
         assertEquals(List.of(), taken());
-        assertEquals(List.of(), tables.planned().rows());
+        assertEquals(List.of(), tables.table(Schema.PLANNED).rows());
         refused(ErrorCode.NOT_FOUND, advance(log, Stage.HOLDING));
         NewsRow news = tables.news().rows().getLast();
         assertEquals(NewsKind.SNAPSHOT_FAILED, news.kind());
@@ -174,7 +175,7 @@ class SnapshotGroupsTest extends CatalogFixture {
         planned(2, "log", "data");
         done(new Command.DeleteVolume("data", true, true));
         assertEquals(List.of(), taken());
-        assertEquals(List.of(), tables.planned().rows());
+        assertEquals(List.of(), tables.table(Schema.PLANNED).rows());
     }
 
     @Test

@@ -27,6 +27,7 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -258,7 +259,7 @@ class SnapshotsTest extends CatalogFixture {
         refused(ErrorCode.CONFLICT, "2 snapshots", new Command.DeleteVolume("db", true));
         done(new Command.DeleteVolume("db", false, true));
         assertEquals(List.of(shown("log").getFirst()), tables.snapshots().rows());
-        assertEquals(1, tables.planned().rows().size());
+        assertEquals(1, tables.table(Schema.PLANNED).rows().size());
     }
 
     @Test

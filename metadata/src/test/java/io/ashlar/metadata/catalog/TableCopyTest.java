@@ -13,6 +13,7 @@ import io.ashlar.metadata.Seeds;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.table.MemoryTables;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TableView;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
@@ -50,10 +51,10 @@ class TableCopyTest {
         assertEquals(exportRows(tables), exportRows(made));
         assertEquals(rows(tables.names()), rows(made.names()));
         assertEquals(rows(tables.placed()), rows(made.placed()));
-        assertEquals(rows(tables.held()), rows(made.held()));
+        assertEquals(rows(tables.table(Schema.HELD)), rows(made.table(Schema.HELD)));
         assertEquals(rows(tables.unsettled()), rows(made.unsettled()));
-        assertEquals(rows(tables.heirs()), rows(made.heirs()));
-        assertEquals(rows(tables.planned()), rows(made.planned()));
+        assertEquals(rows(tables.table(Schema.CLONES)), rows(made.table(Schema.CLONES)));
+        assertEquals(rows(tables.table(Schema.PLANNED)), rows(made.table(Schema.PLANNED)));
         assertEquals(used(tables), used(made));
         assertEquals(tables.tally().volumes(), made.tally().volumes());
     }

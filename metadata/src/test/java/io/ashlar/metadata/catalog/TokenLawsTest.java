@@ -17,6 +17,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.store.Applied;
 import io.ashlar.metadata.store.Store;
 import io.ashlar.metadata.table.MemoryTables;
+import io.ashlar.metadata.table.Schema;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -112,7 +113,7 @@ class TokenLawsTest {
                 .filter(TokenRow::metered)
                 .forEach(token -> expected.put(token.prefix(), drawn.usedUnder(token.prefix())));
         Map<String, Quota> counted = new HashMap<>();
-        tables.prefixUsage().scan(counted::put);
+        tables.table(Schema.PREFIX_USAGE).scan(counted::put);
         assertEquals(expected, counted);
     }
 
@@ -127,7 +128,7 @@ class TokenLawsTest {
         }
         Map<String, VolumeId> indexed = new HashMap<>();
         tables.names().scan(indexed::put);
-        tables.formerNames().scan(indexed::put);
+        tables.table(Schema.FORMER_NAMES).scan(indexed::put);
         assertEquals(
                 expected.stream().sorted().toList(),
                 indexed.entrySet().stream().map(Object::toString).sorted().toList());

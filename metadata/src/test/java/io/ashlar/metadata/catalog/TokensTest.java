@@ -47,6 +47,7 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.replication.GroupRole;
 import io.ashlar.metadata.model.replication.PeerCall;
 import io.ashlar.metadata.model.replication.RemoteRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -337,7 +338,7 @@ class TokensTest {
         cluster.accepted(keyed(tenant, 1, newVolume("a-db")));
         Tables imported = cluster.imported();
         assertEquals(List.of(), imported.tokens().rows());
-        assertEquals(List.of(), imported.receipts().rows());
+        assertEquals(List.of(), imported.table(Schema.RECEIPTS).rows());
         assertTrue(imported.cluster().next().nextVolume() > admin);
     }
 }

@@ -174,7 +174,10 @@ class UndeleteTest {
         c.accepted(undelete);
 
         assertEquals(before.published(new Publications(2, List.of())), c.row(db));
-        assertEquals(Optional.of(2L), c.tables.rewriteChanges().get(db), "its NQN stays the same");
+        assertEquals(
+                Optional.of(2L),
+                c.tables.table(Schema.REWRITE_CHANGES).get(db),
+                "its NQN stays the same");
         assertEquals(snapshots, listedSnapshots());
         assertEquals(
                 List.of(schedule.at(schedule.recurrence().latest(c.now))),
@@ -235,7 +238,7 @@ class UndeleteTest {
         c.refused(ErrorCode.IN_USE, DELETE);
         c.accepted(new Command.DeleteVolume("db", true, true));
         assertTrue(c.row(db).outgrown());
-        assertEquals(List.of(), c.tables.published().rows());
+        assertEquals(List.of(), c.tables.table(Schema.PUBLISHED).rows());
         c.make("other");
         c.refused(
                 ErrorCode.INVALID,
@@ -412,7 +415,9 @@ class UndeleteTest {
         c.accepted(new Command.DeleteVolume("d2", false));
         c.accepted(ApiCluster.as(own, undelete));
         pass(HOUR_MILLIS);
-        assertEquals(Optional.of(new Quota(Cluster.GIB, 1)), c.tables.prefixUsage().get("d"));
+        assertEquals(
+                Optional.of(new Quota(Cluster.GIB, 1)),
+                c.tables.table(Schema.PREFIX_USAGE).get("d"));
     }
 
     @Test

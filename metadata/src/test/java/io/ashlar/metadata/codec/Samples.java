@@ -1874,14 +1874,14 @@ public final class Samples {
         tables.devices().put(DEVICE, DEVICE_ROW);
         tables.usage().put(DEVICE, new Usage(2, 1L << 33));
         tables.placed().put(new DeviceMirror(DEVICE, MIRROR), new VolumeExtent(VOLUME, EXTENT, 3));
-        tables.held().put(new ServerVolume(SERVER, VOLUME), 9L);
-        tables.published().put(new HostSubsystem("nqn.host", VOLUME, Optional.empty()), 4L);
-        tables.published().put(new HostSubsystem("nqn.host", VOLUME, Optional.of(SNAPSHOT)), 5L);
+        tables.table(Schema.HELD).put(new ServerVolume(SERVER, VOLUME), 9L);
+        tables.table(Schema.PUBLISHED).put(new HostSubsystem("nqn.host", VOLUME, Optional.empty()), 4L);
+        tables.table(Schema.PUBLISHED).put(new HostSubsystem("nqn.host", VOLUME, Optional.of(SNAPSHOT)), 5L);
         tables.unsettled().put(EXTENT, VOLUME);
-        tables.heirs().put(new SnapshotHeir(snapshot, new VolumeId(77)), new VolumeId(77));
+        tables.table(Schema.CLONES).put(new SnapshotHeir(snapshot, new VolumeId(77)), new VolumeId(77));
         tables.snapshots().put(snapshot, SNAPSHOT_ROW);
-        tables.planned().put(SNAPSHOT, VOLUME);
-        tables.ended().put(5L, new EndedSnapshot(16_389, snapshot));
+        tables.table(Schema.PLANNED).put(SNAPSHOT, VOLUME);
+        tables.table(Schema.ENDED).put(5L, new EndedSnapshot(16_389, snapshot));
         tables.schedules().put(SCHEDULE_ROW.id(), SCHEDULE_ROW);
         tables.jobs().put(JOB.id(), JOB);
         tables.table(Schema.SELECTORS).put(SELECTOR.id(), SELECTOR);
@@ -1917,22 +1917,22 @@ public final class Samples {
         tables.table(Schema.DRILLS).put(DRILL.job(), DRILL);
         tables.table(Schema.RUNNING_DRILLS).put(DRILL_RUN.runner(), DRILL.job());
         tables.backups().put(VOLUME, BACKUP);
-        tables.formerNames().put("old", VOLUME);
+        tables.table(Schema.FORMER_NAMES).put("old", VOLUME);
         tables.table(Schema.MISSING_DATA).put(VOLUME, VOLUME);
         tables.table(Schema.KEY_USE).put("2026:0123456789abcdef", 3L);
         tables.tokens().put(TOKEN.id(), TOKEN);
-        tables.prefixUsage().put("team-", QUOTA);
-        tables.receipts()
+        tables.table(Schema.PREFIX_USAGE).put("team-", QUOTA);
+        tables.table(Schema.RECEIPTS)
                 .put(
                         key,
                         new Receipt(
                                 -5,
                                 AT,
                                 new RequestResult(RequestResult.Kind.SNAPSHOTS, List.of(304L))));
-        tables.receiptOrder().put(new ReceiptNumber(7, 8), UUID_1);
-        tables.receiptRanges().put(7L, new ReceiptRange(8, 9));
-        tables.operations().put(key, new StoredOperation(OPERATION, new UUID(5, 6), 300));
-        tables.operationOwners().put(UUID_1, 7L);
+        tables.table(Schema.RECEIPT_ORDER).put(new ReceiptNumber(7, 8), UUID_1);
+        tables.table(Schema.RECEIPT_RANGES).put(7L, new ReceiptRange(8, 9));
+        tables.table(Schema.OPERATIONS).put(key, new StoredOperation(OPERATION, new UUID(5, 6), 300));
+        tables.table(Schema.OPERATION_OWNERS).put(UUID_1, 7L);
         tables.news().put(NEWS.number(), NEWS);
         tables.table(Schema.REWRITES).put(VOLUME, REWRITE);
         tables.table(Schema.HOST_KEYS).put(HOST_KEY.host(), HOST_KEY);

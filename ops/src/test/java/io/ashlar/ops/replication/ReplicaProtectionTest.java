@@ -74,7 +74,7 @@ class ReplicaProtectionTest extends OnTwoSites {
     }
 
     private List<HoldRow> holds() {
-        return replica.catalog.tables().holds().rows();
+        return replica.catalog.tables().table(Schema.HOLDS).rows();
     }
 
     private void releaseHolds() {

@@ -4,6 +4,7 @@ import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 
 /** Applies the events that place and release holds on snapshots. */
@@ -13,22 +14,22 @@ final class HoldChanges {
     static Outcome held(Tables tables, Event.SnapshotHeld e) {
         HoldRow row = e.row();
         if (tables.snapshots().get(row.snapshot()).filter(snapshot -> !snapshot.deleted()).isEmpty()
-                || (e.renewal() && tables.holds().get(row.id()).isEmpty())) {
+                || (e.renewal() && tables.table(Schema.HOLDS).get(row.id()).isEmpty())) {
             return new Stale("hold " + row.id() + " or its snapshot is gone");
         }
-        tables.holds().put(row.id(), row);
+        tables.table(Schema.HOLDS).put(row.id(), row);
         return Outcome.DONE;
     }
 
     static Outcome released(Tables tables, Event.HoldReleased e) {
-        tables.holds().remove(e.id());
+        tables.table(Schema.HOLDS).remove(e.id());
         return Outcome.DONE;
     }
 
     /** Removes the holds on a snapshot that is being deleted. */
     static void forget(Tables tables, SnapshotKey snapshot) {
-        tables.holds().rows().stream()
+        tables.table(Schema.HOLDS).rows().stream()
                 .filter(row -> row.snapshot().equals(snapshot))
-                .forEach(row -> tables.holds().remove(row.id()));
+                .forEach(row -> tables.table(Schema.HOLDS).remove(row.id()));
     }
 }

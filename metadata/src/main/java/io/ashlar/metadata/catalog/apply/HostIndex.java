@@ -7,6 +7,7 @@ import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.util.Map;
 import java.util.Optional;
@@ -51,12 +52,12 @@ final class HostIndex {
             Tables tables, Map<HostSubsystem, Long> before, Map<HostSubsystem, Long> after) {
         for (HostSubsystem key : before.keySet()) {
             if (!after.containsKey(key)) {
-                tables.published().remove(key);
+                tables.table(Schema.PUBLISHED).remove(key);
             }
         }
         after.forEach((key, number) -> {
             if (!number.equals(before.get(key))) {
-                tables.published().put(key, number);
+                tables.table(Schema.PUBLISHED).put(key, number);
             }
         });
     }

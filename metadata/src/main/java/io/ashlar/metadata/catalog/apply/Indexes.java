@@ -72,11 +72,11 @@ public final class Indexes {
         List<Table<?, ?>> all =
                 List.of(
                         tables.placed(),
-                        tables.held(),
+                        tables.table(Schema.HELD),
                         tables.unsettled(),
-                        tables.heirs(),
-                        tables.published(),
-                        tables.formerNames(),
+                        tables.table(Schema.CLONES),
+                        tables.table(Schema.PUBLISHED),
+                        tables.table(Schema.FORMER_NAMES),
                         tables.table(Schema.KEY_USE),
                         tables.table(Schema.MISSING_DATA),
                         tables.table(Schema.VOLUME_SCHEDULES),
@@ -116,12 +116,12 @@ public final class Indexes {
                 ofUser(before).flatMap(KeyHolders::needed),
                 ofUser(after).flatMap(KeyHolders::needed));
         replace(
-                tables.held(),
+                tables.table(Schema.HELD),
                 before.flatMap(Indexes::holderKey),
                 after.flatMap(Indexes::holderKey),
                 after.map(row -> row.lease().epoch()));
         replace(
-                tables.heirs(),
+                tables.table(Schema.CLONES),
                 before.flatMap(Indexes::cloneKey),
                 after.flatMap(Indexes::cloneKey),
                 after.map(VolumeRow::id));
@@ -170,9 +170,11 @@ public final class Indexes {
     private void indexFormerNames(Optional<VolumeRow> before, Optional<VolumeRow> after) {
         List<String> old = before.map(VolumeRow::formerNames).orElse(List.of());
         if (!old.equals(after.map(VolumeRow::formerNames).orElse(List.of()))) {
-            old.forEach(tables.formerNames()::remove);
+            old.forEach(tables.table(Schema.FORMER_NAMES)::remove);
             after.ifPresent(row ->
-                    row.formerNames().forEach(name -> tables.formerNames().put(name, row.id())));
+                    row.formerNames()
+                            .forEach(
+                                    name -> tables.table(Schema.FORMER_NAMES).put(name, row.id())));
         }
     }
 
@@ -297,7 +299,7 @@ public final class Indexes {
     }
 
     private boolean hasClones(VolumeId volume) {
-        return !tables.heirs()
+        return !tables.table(Schema.CLONES)
                 .page(
                         SnapshotHeir.first(SnapshotKey.first(volume)),
                         SnapshotHeir.last(SnapshotKey.last(volume)),
@@ -308,7 +310,8 @@ public final class Indexes {
     /** Re-indexes the clones of a range of snapshots. */
     private void settleClones(SnapshotKey first, SnapshotKey last) {
         for (VolumeId clone :
-                tables.heirs().rows(SnapshotHeir.first(first), SnapshotHeir.last(last))) {
+                tables.table(Schema.CLONES)
+                        .rows(SnapshotHeir.first(first), SnapshotHeir.last(last))) {
             settleFirst(tables.volumes().require(clone));
         }
     }

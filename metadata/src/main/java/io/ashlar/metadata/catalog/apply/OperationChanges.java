@@ -9,6 +9,7 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.TokenKey;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,8 +37,8 @@ final class OperationChanges {
                 || OperationRule.isInUse(tables, row.volume(), now)) {
             return new Stale("operation " + row.id() + " or another one started meanwhile");
         }
-        tables.operations().put(e.operation().key(), e.operation());
-        tables.operationOwners().put(row.id(), row.token());
+        tables.table(Schema.OPERATIONS).put(e.operation().key(), e.operation());
+        tables.table(Schema.OPERATION_OWNERS).put(row.id(), row.token());
         evict(tables, row.token(), now);
         return new Applied(new Answer.Operations(List.of(row), true, now));
     }
@@ -68,7 +69,7 @@ final class OperationChanges {
                         ? before.error()
                         : e.error();
         OperationRow row = before.updated(e.state(), e.progress(), e.result(), error, e.atMillis());
-        tables.operations().put(found.get().key(), found.get().with(row));
+        tables.table(Schema.OPERATIONS).put(found.get().key(), found.get().with(row));
         return Outcome.DONE;
     }
 
@@ -77,7 +78,7 @@ final class OperationChanges {
         if (found.isEmpty()) {
             return new Stale(e.attempt() + " has ended");
         }
-        tables.operations()
+        tables.table(Schema.OPERATIONS)
                 .put(found.get().key(), found.get().with(found.get().row().asCancelling()));
         return Outcome.DONE;
     }
@@ -88,7 +89,7 @@ final class OperationChanges {
     }
 
     private static void remove(Tables tables, OperationRow row) {
-        tables.operations().remove(new TokenKey(row.token(), row.id()));
-        tables.operationOwners().remove(row.id());
+        tables.table(Schema.OPERATIONS).remove(new TokenKey(row.token(), row.id()));
+        tables.table(Schema.OPERATION_OWNERS).remove(row.id());
     }
 }

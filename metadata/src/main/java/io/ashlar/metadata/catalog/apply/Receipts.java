@@ -4,6 +4,7 @@ import io.ashlar.metadata.model.Receipt;
 import io.ashlar.metadata.model.ReceiptNumber;
 import io.ashlar.metadata.model.ReceiptRange;
 import io.ashlar.metadata.model.TokenKey;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.time.Duration;
 import java.util.Map;
@@ -30,9 +31,10 @@ public final class Receipts {
 
     static void add(Tables tables, TokenKey key, Receipt receipt) {
         long token = key.token();
-        ReceiptRange range = tables.receiptRanges().get(token).orElse(ReceiptRange.EMPTY);
-        tables.receipts().put(key, receipt);
-        tables.receiptOrder().put(new ReceiptNumber(token, range.next()), key.id());
+        ReceiptRange range =
+                tables.table(Schema.RECEIPT_RANGES).get(token).orElse(ReceiptRange.EMPTY);
+        tables.table(Schema.RECEIPTS).put(key, receipt);
+        tables.table(Schema.RECEIPT_ORDER).put(new ReceiptNumber(token, range.next()), key.id());
         long first = range.first();
         long next = range.next() + 1;
         while (first < range.first() + EVICTED_PER_ADD
@@ -42,7 +44,7 @@ public final class Receipts {
             remove(tables, new ReceiptNumber(token, first));
             first++;
         }
-        tables.receiptRanges().put(token, new ReceiptRange(first, next));
+        tables.table(Schema.RECEIPT_RANGES).put(token, new ReceiptRange(first, next));
         if (next % SWEEP_INTERVAL == 0) {
             sweep(tables);
         }
@@ -52,7 +54,7 @@ public final class Receipts {
     static void sweep(Tables tables) {
         long budget = REMOVED_PER_SWEEP;
         for (Map.Entry<Long, ReceiptRange> row :
-                tables.receiptRanges().page(0L, Long.MAX_VALUE, Integer.MAX_VALUE)) {
+                tables.table(Schema.RECEIPT_RANGES).page(0L, Long.MAX_VALUE, Integer.MAX_VALUE)) {
             long token = row.getKey();
             if (budget == 0 || tables.tokens().get(token).isPresent()) {
                 continue;
@@ -64,23 +66,25 @@ public final class Receipts {
             }
             budget -= until - range.first();
             if (until == range.next()) {
-                tables.receiptRanges().remove(token);
+                tables.table(Schema.RECEIPT_RANGES).remove(token);
             } else {
-                tables.receiptRanges().put(token, new ReceiptRange(until, range.next()));
+                tables.table(Schema.RECEIPT_RANGES)
+                        .put(token, new ReceiptRange(until, range.next()));
             }
         }
     }
 
     private static boolean isExpired(Tables tables, ReceiptNumber number, long nowMillis) {
-        return nowMillis - tables.receipts().require(key(tables, number)).atMillis() >= KEEP_MILLIS;
+        return nowMillis - tables.table(Schema.RECEIPTS).require(key(tables, number)).atMillis()
+                >= KEEP_MILLIS;
     }
 
     private static void remove(Tables tables, ReceiptNumber number) {
-        tables.receipts().remove(key(tables, number));
-        tables.receiptOrder().remove(number);
+        tables.table(Schema.RECEIPTS).remove(key(tables, number));
+        tables.table(Schema.RECEIPT_ORDER).remove(number);
     }
 
     private static TokenKey key(Tables tables, ReceiptNumber number) {
-        return new TokenKey(number.token(), tables.receiptOrder().require(number));
+        return new TokenKey(number.token(), tables.table(Schema.RECEIPT_ORDER).require(number));
     }
 }

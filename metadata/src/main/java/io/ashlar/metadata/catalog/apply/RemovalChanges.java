@@ -11,6 +11,7 @@ import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.ServerVolume;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +32,8 @@ final class RemovalChanges {
         }
         // Free its leases, because every lease holder must be in the servers table.
         for (ServerVolume held :
-                tables.held().keys(ServerVolume.first(e.server()), ServerVolume.last(e.server()))) {
+                tables.table(Schema.HELD)
+                        .keys(ServerVolume.first(e.server()), ServerVolume.last(e.server()))) {
             VolumeRow volume = tables.volumes().require(held.volume());
             Lease free = new Lease(volume.lease().epoch(), Optional.empty());
             tables.volumes().put(volume.id(), volume.withLease(free));

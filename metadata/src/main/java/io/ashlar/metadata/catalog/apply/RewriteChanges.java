@@ -8,6 +8,7 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.util.HashMap;
 import java.util.List;
@@ -94,8 +95,8 @@ final class RewriteChanges {
      */
     static void countChange(Tables tables, VolumeRow before) {
         long changes = before.publications().changes();
-        if (tables.rewriteChanges().get(before.id()).orElse(0L) == changes) {
-            tables.rewriteChanges().put(before.id(), changes + 1);
+        if (tables.table(Schema.REWRITE_CHANGES).get(before.id()).orElse(0L) == changes) {
+            tables.table(Schema.REWRITE_CHANGES).put(before.id(), changes + 1);
         }
     }
 }

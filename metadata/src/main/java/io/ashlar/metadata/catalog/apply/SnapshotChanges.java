@@ -44,7 +44,7 @@ final class SnapshotChanges {
         tables.putCluster(tables.cluster().withNext(next.afterSnapshots(planned.size())));
         for (SnapshotRow row : planned) {
             tables.snapshots().put(row.key(), row);
-            tables.planned().put(row.id(), row.volume());
+            tables.table(Schema.PLANNED).put(row.id(), row.volume());
             CloneReferences.acquire(tables, row.origin());
         }
     }
@@ -78,7 +78,7 @@ final class SnapshotChanges {
             SnapshotGroupChanges.recordPoint(tables, cut);
         } else {
             tables.snapshots().put(cut.key(), cut);
-            tables.planned().remove(e.snapshot());
+            tables.table(Schema.PLANNED).remove(e.snapshot());
             ScheduleChanges.recordResult(tables, cut, "");
         }
         return Outcome.DONE;
@@ -123,7 +123,7 @@ final class SnapshotChanges {
     static void end(Tables tables, SnapshotRow row) {
         tables.snapshots().remove(row.key());
         tables.table(Schema.SNAPSHOT_LABELS).remove(row.key());
-        tables.planned().remove(row.id());
+        tables.table(Schema.PLANNED).remove(row.id());
         EndedSnapshots.add(tables, row.key());
     }
 }

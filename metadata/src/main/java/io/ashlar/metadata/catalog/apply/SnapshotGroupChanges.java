@@ -7,6 +7,7 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotGroup.Stage;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +44,7 @@ final class SnapshotGroupChanges {
             for (SnapshotRow each : all) {
                 SnapshotGroup of = each.group().orElseThrow();
                 tables.snapshots().put(each.key(), each.inGroup(of.at(Stage.TAKEN, of.epoch())));
-                tables.planned().remove(each.id());
+                tables.table(Schema.PLANNED).remove(each.id());
             }
         }
     }

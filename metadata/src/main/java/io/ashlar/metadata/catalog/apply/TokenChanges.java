@@ -12,6 +12,7 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Receipt;
 import io.ashlar.metadata.model.TokenKey;
 import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +60,7 @@ final class TokenChanges {
         String prefix = token.get().prefix();
         if (tables.tokens().rows().stream()
                 .noneMatch(row -> row.metered() && row.prefix().equals(prefix))) {
-            tables.prefixUsage().remove(prefix);
+            tables.table(Schema.PREFIX_USAGE).remove(prefix);
         }
         OperationChanges.forget(tables, e.token());
         Receipts.sweep(tables);
@@ -91,7 +92,9 @@ final class TokenChanges {
 
     private static boolean allows(Tables tables, TokenRow token, Event.Delegated e) {
         return e.key()
-                        .flatMap(key -> tables.receipts().get(new TokenKey(token.id(), key.id())))
+                        .flatMap(key ->
+                                tables.table(Schema.RECEIPTS)
+                                        .get(new TokenKey(token.id(), key.id())))
                         .isEmpty()
                 && e.attempt()
                         .map(attempt -> OperationRule.mayWork(tables, attempt, e.atMillis()))

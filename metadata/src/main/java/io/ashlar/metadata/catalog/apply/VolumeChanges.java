@@ -35,7 +35,7 @@ final class VolumeChanges {
             return new Stale("the id counters advanced to " + tables.cluster().next());
         }
         if (tables.names().get(volume.name()).isPresent()
-                || tables.formerNames().get(volume.name()).isPresent()
+                || tables.table(Schema.FORMER_NAMES).get(volume.name()).isPresent()
                 || tables.requests().get(e.request()).isPresent()) {
             return new Stale("volume '" + volume.name() + "' was made meanwhile");
         }
@@ -145,7 +145,7 @@ final class VolumeChanges {
         }
         IdentityChanges.remove(tables, volume.id());
         putSettings(tables, volume.id(), Map.of());
-        tables.rewriteChanges().remove(volume.id());
+        tables.table(Schema.REWRITE_CHANGES).remove(volume.id());
         tables.volumes().remove(volume.id());
     }
 

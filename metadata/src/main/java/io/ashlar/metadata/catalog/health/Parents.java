@@ -16,6 +16,7 @@ import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.replication.LostRange;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -102,7 +103,7 @@ final class Parents {
     /** Returns the clones that are not deleted, and whose parent snapshot passes this test. */
     Stream<VolumeRow> clonesOf(Predicate<SnapshotKey> parent) {
         List<VolumeId> clones = new ArrayList<>();
-        tables.heirs()
+        tables.table(Schema.CLONES)
                 .scan((key, clone) -> {
                     if (parent.test(key.origin())) {
                         clones.add(clone);

@@ -103,7 +103,7 @@ public final class ReplicationProblems {
 
     private static Stream<Problem> keptPoints(TablesView tables) {
         Map<String, Problem> points = new LinkedHashMap<>();
-        for (HoldRow hold : tables.holds().rows()) {
+        for (HoldRow hold : tables.table(Schema.HOLDS).rows()) {
             if (points.size() < ProblemKind.MAX_LISTED && KeptPoint.isReasonFor(hold)) {
                 tables.snapshots()
                         .get(hold.snapshot())

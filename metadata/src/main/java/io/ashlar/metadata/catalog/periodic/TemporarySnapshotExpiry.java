@@ -4,6 +4,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.HoldRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.TemporaryHold;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 
@@ -14,7 +15,7 @@ public final class TemporarySnapshotExpiry {
     /** Returns the commands to propose at this time, in ms since 1970. */
     public static List<Command> due(TablesView tables, long nowMillis) {
         HoldRule holds = HoldRule.at(tables, nowMillis);
-        return tables.holds().rows().stream()
+        return tables.table(Schema.HOLDS).rows().stream()
                 .filter(hold -> TemporaryHold.isAbandoned(hold, nowMillis))
                 .flatMap(hold -> tables.snapshots().get(hold.snapshot()).stream())
                 .filter(row -> tables.volumes().require(row.volume()).live())

@@ -176,7 +176,7 @@ record CommandScope(Role role, List<String> names, String text) {
             case Command.ReleaseHold c ->
                     volumes(
                             tables
-                                    .holds()
+                                    .table(Schema.HOLDS)
                                     .get(c.id())
                                     .map(row -> Views.name(tables, row.snapshot().volume()))
                                     .stream()

@@ -25,6 +25,7 @@ import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.TokenKey;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.Utf8;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 import java.util.Locale;
@@ -167,7 +168,8 @@ final class DelegationPlans {
 
     /** Returns the answer to a request that has a receipt. */
     private Optional<Answer> repeated(RequestKey key) {
-        Optional<Receipt> receipt = tables.receipts().get(new TokenKey(token.id(), key.id()));
+        Optional<Receipt> receipt =
+                tables.table(Schema.RECEIPTS).get(new TokenKey(token.id(), key.id()));
         if (receipt.isEmpty()) {
             return Optional.empty();
         }

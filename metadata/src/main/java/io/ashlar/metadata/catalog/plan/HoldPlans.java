@@ -9,6 +9,7 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.Utf8;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
 
@@ -28,14 +29,14 @@ final class HoldPlans {
         // Refuses the snapshot of a backup schedule's run, which is deleted when that run ends.
         SnapshotPlans.snapshot(
                 tables, tables.volumes().require(snapshot.volume()), snapshot.name());
-        Optional<HoldRow> before = tables.holds().get(row.id());
+        Optional<HoldRow> before = tables.table(Schema.HOLDS).get(row.id());
         if (before.isEmpty() && c.renewal()) {
             throw Refusal.notFound("hold %s was released".formatted(row.id()));
         }
         if (before.filter(held -> !held.snapshot().equals(row.snapshot())).isPresent()) {
             throw Refusal.conflict("hold %s is on another snapshot".formatted(row.id()));
         }
-        if (before.isEmpty() && tables.holds().rows().size() >= HoldRule.MAX_HOLDS) {
+        if (before.isEmpty() && tables.table(Schema.HOLDS).rows().size() >= HoldRule.MAX_HOLDS) {
             throw Refusal.conflict(
                     "there are %s holds, which is the maximum: see 'ashlar hold list'"
                             .formatted(HoldRule.MAX_HOLDS));
@@ -51,7 +52,7 @@ final class HoldPlans {
     }
 
     static Plan release(TablesView tables, Command.ReleaseHold c) {
-        return tables.holds().get(c.id()).isEmpty()
+        return tables.table(Schema.HOLDS).get(c.id()).isEmpty()
                 ? Plan.DONE
                 : new Proposed(new Event.HoldReleased(c.id()));
     }

@@ -22,6 +22,7 @@ import io.ashlar.metadata.model.SystemLabel;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +44,7 @@ final class NamingPlans {
 
     static Plan rename(TablesView tables, LeaderView leader, Command.RenameVolume c) {
         Optional<VolumeId> repeated =
-                tables.formerNames()
+                tables.table(Schema.FORMER_NAMES)
                         .get(c.name())
                         .filter(id -> !c.force() && Views.name(tables, id).equals(c.newName()));
         if (repeated.isPresent()) {

@@ -15,6 +15,7 @@ import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.Utf8;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 import java.util.Optional;
@@ -120,7 +121,9 @@ final class OperationPlans {
 
     static void checkMayCancel(TablesView tables, TokenRow token, Command.CancelOperation c) {
         if (token.role() != Role.ADMIN
-                && !tables.operationOwners().get(c.id()).equals(Optional.of(token.id()))) {
+                && !tables.table(Schema.OPERATION_OWNERS)
+                        .get(c.id())
+                        .equals(Optional.of(token.id()))) {
             throw new Refusal(
                     ErrorCode.DENIED, "only an administrator may cancel the job of another token");
         }

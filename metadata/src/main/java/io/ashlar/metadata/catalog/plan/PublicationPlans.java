@@ -18,6 +18,7 @@ import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 import java.util.Optional;
@@ -157,7 +158,8 @@ final class PublicationPlans {
             HostKeyRule.checkMachine(tables, c.node(), List.of(target.volume().name()));
             checkNvme(tables);
         }
-        long rewriteChanges = tables.rewriteChanges().get(target.volume().id()).orElse(0L);
+        long rewriteChanges =
+                tables.table(Schema.REWRITE_CHANGES).get(target.volume().id()).orElse(0L);
         if (now.needsNumber(rewriteChanges, c.node(), readOnly)) {
             return Optional.of(now.withNumbered(c.node(), shared));
         }

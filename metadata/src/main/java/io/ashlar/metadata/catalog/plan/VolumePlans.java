@@ -30,6 +30,7 @@ import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +102,7 @@ final class VolumePlans {
                                     + name
                                     + "' exists; choose another name or delete it first");
         }
-        if (tables.formerNames().get(name).isPresent()) {
+        if (tables.table(Schema.FORMER_NAMES).get(name).isPresent()) {
             throw Refusal.alreadyExists(
                     "'%s' is reserved for the NBD clients of a renamed volume; choose another name, or see 'ashlar volume show %s'"
                             .formatted(name, name));

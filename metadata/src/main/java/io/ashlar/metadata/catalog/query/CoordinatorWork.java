@@ -17,6 +17,7 @@ import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.HashSet;
 import java.util.List;
@@ -179,7 +180,7 @@ public final class CoordinatorWork {
 
     /** Returns the volumes that have planned snapshots. */
     private static Set<VolumeId> withPlannedSnapshots(TablesView tables) {
-        return new TreeSet<>(tables.planned().rows());
+        return new TreeSet<>(tables.table(Schema.PLANNED).rows());
     }
 
     /** Returns the volumes that have planned snapshots and that {@code server} coordinates. */

@@ -6,6 +6,7 @@ import io.ashlar.metadata.catalog.rules.OperationRule;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.Utf8;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Comparator;
 import java.util.List;
@@ -41,7 +42,7 @@ public final class OperationLists {
         } else if (q.token() != 0) {
             OperationRule.of(tables, q.token()).forEach(list::add);
         } else {
-            tables.operations().scan((_, stored) -> list.add(stored.row()));
+            tables.table(Schema.OPERATIONS).scan((_, stored) -> list.add(stored.row()));
         }
         return new Answer.Operations(List.copyOf(list.newest.reversed()), false, nowMillis);
     }

@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.PublishedSubsystem;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,8 @@ public final class SubsystemLists {
 
     private static List<PublishedSubsystem> list(TablesView tables, String host) {
         List<HostSubsystem> keys =
-                tables.published().keys(HostSubsystem.first(host), HostSubsystem.last(host));
+                tables.table(Schema.PUBLISHED)
+                        .keys(HostSubsystem.first(host), HostSubsystem.last(host));
         if (keys.isEmpty()) {
             return List.of();
         }

@@ -5,6 +5,7 @@ import io.ashlar.metadata.model.SnapshotHeir;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ public record Dependents(List<VolumeRow> clones, List<SnapshotRow> snapshots) {
                 named.add(row);
             }
             List<VolumeId> direct =
-                    tables.heirs()
+                    tables.table(Schema.CLONES)
                             .rows(SnapshotHeir.first(row.key()), SnapshotHeir.last(row.key()));
             direct.forEach(id -> clones.add(tables.volumes().require(id)));
             if (row.heirs() > direct.size()) {

@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog.rules;
 
 import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ public final class EndedSnapshots {
     /** Counts and records a removed snapshot. */
     public static void add(Tables tables, SnapshotKey key) {
         long number = tables.cluster().snapshotsEnded();
-        tables.ended().put(number % CAPACITY, new EndedSnapshot(number, key));
+        tables.table(Schema.ENDED).put(number % CAPACITY, new EndedSnapshot(number, key));
         tables.putCluster(tables.cluster().withSnapshotsEnded(1));
     }
 
@@ -44,7 +45,7 @@ public final class EndedSnapshots {
         for (long next = count; next < count + wanted; next = count + keys.size()) {
             long first = next % CAPACITY;
             long last = Math.min(CAPACITY, first + wanted - keys.size()) - 1;
-            tables.ended()
+            tables.table(Schema.ENDED)
                     .scan(
                             first,
                             last,

@@ -13,6 +13,7 @@ import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,7 +110,9 @@ public final class HoldRule {
 
     private List<HoldRow> placedOn(SnapshotRow snapshot) {
         if (placed == null) {
-            placed = tables.holds().rows().stream().collect(groupingBy(HoldRow::snapshot));
+            placed =
+                    tables.table(Schema.HOLDS).rows().stream()
+                            .collect(groupingBy(HoldRow::snapshot));
         }
         return placed.getOrDefault(snapshot.key(), List.of());
     }

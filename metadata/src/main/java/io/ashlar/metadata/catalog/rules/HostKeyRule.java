@@ -110,7 +110,10 @@ public final class HostKeyRule {
 
     /** Returns the names of the volumes that are published to a host, or whose snapshots are. */
     public static List<String> volumes(TablesView tables, String host) {
-        return tables.published().keys(HostSubsystem.first(host), HostSubsystem.last(host)).stream()
+        return tables
+                .table(Schema.PUBLISHED)
+                .keys(HostSubsystem.first(host), HostSubsystem.last(host))
+                .stream()
                 .map(key -> Views.name(tables, key.volume()))
                 .toList();
     }

@@ -7,6 +7,7 @@ import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.NvmeConnection;
 import io.ashlar.metadata.model.PathCondition;
 import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -148,7 +149,7 @@ public final class LastPathRule {
     private Set<ServerId> undecidedBy() {
         Set<ServerId> servers = new TreeSet<>();
         if (states.unreported().contains(server.id())) {
-            tables.published()
+            tables.table(Schema.PUBLISHED)
                     .scan((key, _) -> {
                         if (servers.isEmpty() && !keepsAPath(key)) {
                             servers.add(server.id());
@@ -169,7 +170,8 @@ public final class LastPathRule {
 
     /** Whether the server may have hosts, and its report is due. */
     public boolean awaitsReport() {
-        return states.unreported().contains(server.id()) && !tables.published().rows().isEmpty();
+        return states.unreported().contains(server.id())
+                && !tables.table(Schema.PUBLISHED).rows().isEmpty();
     }
 
     private Optional<String> describe(String verb, List<HostPaths> hosts) {

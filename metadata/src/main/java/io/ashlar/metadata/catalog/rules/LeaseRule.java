@@ -8,6 +8,7 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.ServerVolume;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -60,7 +61,10 @@ public final class LeaseRule {
 
     /** Returns the volumes whose leases a server's current process holds. Reads them lazily. */
     public static Stream<VolumeRow> heldBy(TablesView tables, ServerId server) {
-        return tables.held().keys(ServerVolume.first(server), ServerVolume.last(server)).stream()
+        return tables
+                .table(Schema.HELD)
+                .keys(ServerVolume.first(server), ServerVolume.last(server))
+                .stream()
                 .map(key -> tables.volumes().require(key.volume()))
                 .filter(volume -> current(tables, volume.lease().holder().orElseThrow()));
     }

@@ -5,6 +5,7 @@ import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.TokenKey;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,9 +28,9 @@ public final class OperationRule {
 
     /** Returns an operation, even if it has expired. */
     public static Optional<StoredOperation> find(TablesView tables, UUID id) {
-        return tables.operationOwners()
+        return tables.table(Schema.OPERATION_OWNERS)
                 .get(id)
-                .flatMap(token -> tables.operations().get(new TokenKey(token, id)));
+                .flatMap(token -> tables.table(Schema.OPERATIONS).get(new TokenKey(token, id)));
     }
 
     /**
@@ -65,7 +66,7 @@ public final class OperationRule {
     public static boolean isInUse(TablesView tables, String volume, long nowMillis) {
         List<OperationRow> found = new ArrayList<>();
         if (!volume.isEmpty()) {
-            tables.operations()
+            tables.table(Schema.OPERATIONS)
                     .scan((_, stored) -> {
                         if (stored.row().volume().equals(volume)
                                 && isActive(stored.row(), nowMillis)) {
@@ -78,7 +79,10 @@ public final class OperationRule {
 
     /** Returns the stored operations of a token. */
     public static List<OperationRow> of(TablesView tables, long token) {
-        return tables.operations().rows(TokenKey.first(token), TokenKey.last(token)).stream()
+        return tables
+                .table(Schema.OPERATIONS)
+                .rows(TokenKey.first(token), TokenKey.last(token))
+                .stream()
                 .map(StoredOperation::row)
                 .toList();
     }

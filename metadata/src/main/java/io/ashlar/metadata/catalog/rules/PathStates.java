@@ -13,6 +13,7 @@ import io.ashlar.metadata.model.PathCondition;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -136,7 +137,7 @@ public final class PathStates {
                         NvmePaths.COUNT, listeners.keySet().stream().filter(this::isAlive).count());
         Set<KnownPaths.Route> absent = new HashSet<>();
         counts.forEach((key, count) -> {
-            if (count < enough && tables.published().get(key).isPresent()) {
+            if (count < enough && tables.table(Schema.PUBLISHED).get(key).isPresent()) {
                 List<PathCondition> paths = observed(key);
                 if (shortfall(paths) > 0) {
                     paths.stream()
@@ -150,7 +151,7 @@ public final class PathStates {
 
     /** Returns the paths of a host; empty if the subsystem is not published to it. */
     public Optional<HostPaths> of(HostSubsystem key) {
-        if (tables.published().get(key).isEmpty()) {
+        if (tables.table(Schema.PUBLISHED).get(key).isEmpty()) {
             return Optional.empty();
         }
         List<PathCondition> paths = observed(key);

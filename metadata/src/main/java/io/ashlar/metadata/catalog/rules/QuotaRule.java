@@ -5,6 +5,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Table;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
@@ -20,12 +21,14 @@ public final class QuotaRule {
 
     /** Returns what the volumes under a token's prefix use. */
     public static Quota usage(TablesView tables, TokenRow token) {
-        return token.metered() ? tables.prefixUsage().require(token.prefix()) : Quota.NONE;
+        return token.metered()
+                ? tables.table(Schema.PREFIX_USAGE).require(token.prefix())
+                : Quota.NONE;
     }
 
     /** Adds to the usage of every counted prefix of a name. It reads one row for each character. */
     public static void charge(Tables tables, String name, long bytes, long volumes) {
-        Table<String, Quota> usage = tables.prefixUsage();
+        Table<String, Quota> usage = tables.table(Schema.PREFIX_USAGE);
         for (int length = 0; length <= name.length(); length++) {
             String prefix = name.substring(0, length);
             usage.get(prefix)
@@ -35,8 +38,8 @@ public final class QuotaRule {
 
     /** Starts counting under a prefix, which reads its volumes once. */
     public static void meter(Tables tables, String prefix) {
-        if (tables.prefixUsage().get(prefix).isEmpty()) {
-            tables.prefixUsage().put(prefix, count(tables, prefix));
+        if (tables.table(Schema.PREFIX_USAGE).get(prefix).isEmpty()) {
+            tables.table(Schema.PREFIX_USAGE).put(prefix, count(tables, prefix));
         }
     }
 

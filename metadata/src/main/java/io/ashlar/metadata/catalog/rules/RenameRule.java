@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.rules;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ public final class RenameRule {
     public static boolean isTaken(TablesView tables, String name, VolumeId volume) {
         return tables.names()
                 .get(name)
-                .or(() -> tables.formerNames().get(name))
+                .or(() -> tables.table(Schema.FORMER_NAMES).get(name))
                 .filter(id -> !id.equals(volume))
                 .isPresent();
     }

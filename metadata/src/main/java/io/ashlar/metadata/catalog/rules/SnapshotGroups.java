@@ -6,6 +6,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotGroup.Stage;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,12 +35,12 @@ public final class SnapshotGroups {
      */
     public static List<SnapshotRow> planned(TablesView tables, SnapshotId group) {
         List<SnapshotRow> rows = new ArrayList<>();
-        tables.planned()
+        tables.table(Schema.PLANNED)
                 .get(group)
                 .flatMap(volume -> Views.snapshot(tables, volume, group))
                 .flatMap(SnapshotRow::group)
                 .ifPresent(of ->
-                        tables.planned()
+                        tables.table(Schema.PLANNED)
                                 .scan(
                                         of.first(),
                                         of.last(),
@@ -62,7 +63,10 @@ public final class SnapshotGroups {
     }
 
     public static Optional<SnapshotRow> planned(TablesView tables, VolumeId volume, SnapshotId id) {
-        return tables.planned().get(id).filter(volume::equals).map(_ -> row(tables, volume, id));
+        return tables.table(Schema.PLANNED)
+                .get(id)
+                .filter(volume::equals)
+                .map(_ -> row(tables, volume, id));
     }
 
     public static Answer answer(TablesView tables, SnapshotId group) {

@@ -205,7 +205,7 @@ public class ReplicationRemediesTest extends Remedies {
         finding("status", "db@point-1 is kept").run("hold release").assertGone();
         finding("status", "log@point-3 is kept").run("hold release").assertGone();
         finding("status", "db@point-3 is kept").run("hold release").assertGone();
-        assertEquals(List.of(), site.catalog.tables().holds().rows());
+        assertEquals(List.of(), site.catalog.tables().table(Schema.HOLDS).rows());
     }
 
     private void keep(String volume, String point, KeptPoint reason) {
