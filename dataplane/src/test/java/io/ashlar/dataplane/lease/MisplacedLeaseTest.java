@@ -36,9 +36,17 @@ final class MisplacedLeaseTest {
     private static final HostPort ADDRESS = new HostPort("127.0.0.1", 1);
     private static final ServerRow ROW =
             new ServerRow(
-                    TARGET, new UUID(5, 6), "z", ADDRESS, ADDRESS, ServerState.ALIVE, 8, false);
-    private static final ServerReport ABLE =
-            ServerReport.NONE.withLevel(ServerReport.LEVEL);
+                    TARGET,
+                    new UUID(5, 6),
+                    "z",
+                    ADDRESS,
+                    ADDRESS,
+                    ServerState.ALIVE,
+                    8,
+                    false,
+                    Optional.empty(),
+                    Optional.empty());
+    private static final ServerReport ABLE = ServerReport.NONE.withLevel(ServerReport.LEVEL);
     private Optional<WrappedKey> key = Optional.empty();
     private List<Problem> problems = List.of();
 

@@ -44,7 +44,8 @@ final class SnapshotsOfVolumesTest {
                         List.of(volumes).stream()
                                 .map(v -> new Command.WantedSnapshot(v, "monday"))
                                 .toList(),
-                        0);
+                        0,
+                        false);
         cluster.submit(command, Answer.Snapshots.class);
     }
 

@@ -224,7 +224,7 @@ final class TestCluster implements AutoCloseable {
     /** Plans a snapshot, and waits until it is taken. */
     SnapshotId snapshot(String volume, String name) {
         List<Command.WantedSnapshot> wanted = List.of(new Command.WantedSnapshot(volume, name));
-        Command plan = new Command.PlanSnapshots(UUID.randomUUID(), wanted, 0);
+        Command plan = new Command.PlanSnapshots(UUID.randomUUID(), wanted, 0, false);
         SnapshotId id = submit(plan, Answer.Snapshots.class).snapshots().getFirst().id();
         Predicate<SnapshotRow> taken = row -> row.id().equals(id) && row.taken();
         await("the snapshot is taken", volume, view -> view.snapshots().stream().anyMatch(taken));

@@ -46,7 +46,17 @@ final class OneMirrorVolume {
                 new LocationRow(mirror, extent.id(), OTHER, new DeviceId(new UUID(3, 4)));
         HostPort nowhere = new HostPort("127.0.0.1", 1);
         ServerRow other =
-                new ServerRow(OTHER, new UUID(5, 6), "z", nowhere, nowhere, otherState, 8, false);
+                new ServerRow(
+                        OTHER,
+                        new UUID(5, 6),
+                        "z",
+                        nowhere,
+                        nowhere,
+                        otherState,
+                        8,
+                        false,
+                        Optional.empty(),
+                        Optional.empty());
         return new VolumeView(
                 volume,
                 List.of(extent),

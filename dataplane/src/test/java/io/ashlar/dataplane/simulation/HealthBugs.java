@@ -8,6 +8,7 @@ import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.ToIntFunction;
 
 /** Planted bugs in the model of health. */
@@ -41,7 +42,8 @@ final class HealthBugs {
                     right.reachable(),
                     right.usable(),
                     faults,
-                    right.tolerance());
+                    right.tolerance(),
+                    Optional.empty());
         }
     }
 
@@ -78,7 +80,8 @@ final class HealthBugs {
                                         writes.applyAsInt(was),
                                         was.limit(),
                                         was.critical(),
-                                        was.metadataPeers())));
+                                        was.metadataPeers())),
+                Optional.empty());
     }
 
     abstract static class OfCondition implements BugInjector {

@@ -254,11 +254,6 @@ public sealed interface Command {
             UUID request, List<WantedSnapshot> snapshots, long atMillis, boolean together)
             implements Command {
 
-        /** Creates a command for independent snapshots. */
-        public PlanSnapshots(UUID request, List<WantedSnapshot> snapshots, long atMillis) {
-            this(request, snapshots, atMillis, false);
-        }
-
         /** Copies the list. */
         public PlanSnapshots {
             snapshots = List.copyOf(snapshots);
@@ -603,7 +598,10 @@ public sealed interface Command {
     }
 
     /**
-     * A compare-and-set on one extent's in-sync set. It succeeds or fails independently of the other changes in its batch. It is applied only if the volume's lease epoch and the set's version match. That rejects a delayed proposal from a replaced coordinator (hazard H2 in protocol.md). The log stores it unchanged.
+     * A compare-and-set on one extent's in-sync set. It succeeds or fails independently of the
+     * other changes in its batch. It is applied only if the volume's lease epoch and the set's
+     * version match. That rejects a delayed proposal from a replaced coordinator (hazard H2 in
+     * protocol.md). The log stores it unchanged.
      */
     sealed interface MemberChange {
 
@@ -646,7 +644,8 @@ public sealed interface Command {
      * protocol.md). The in-sync set and its version do not change.
      *
      * @param losses the number of losses that clients were told about. Each takeover that may have
-     *     lost writes (a lossy activation) counts as one. It must exceed the recorded number, but not that of the extent's lossy activations
+     *     lost writes (a lossy activation) counts as one. It must exceed the recorded number, but
+     *     not that of the extent's lossy activations
      * @param publication the publication whose client was told; 0 for all clients
      */
     record RecordLossTold(
@@ -753,13 +752,7 @@ public sealed interface Command {
      *
      * @param force whether to remove it even if it had the last path of an NVMe host
      */
-    record RemoveServer(ServerId server, boolean force) implements Command {
-
-        /** Creates a command that is not forced. */
-        public RemoveServer(ServerId server) {
-            this(server, false);
-        }
-    }
+    record RemoveServer(ServerId server, boolean force) implements Command {}
 
     /** Removes a failed device. Refused while it has mirrors. */
     record RemoveDevice(ServerId server, DeviceId device) implements Command {}
@@ -918,12 +911,7 @@ public sealed interface Command {
             String volume,
             UUID starter,
             boolean createsVolume)
-            implements Command {
-        /** Creates the command for an operation that creates no volume. */
-        public StartOperation(UUID id, long fingerprint, String kind, String volume, UUID starter) {
-            this(id, fingerprint, kind, volume, starter, false);
-        }
-    }
+            implements Command {}
 
     /**
      * Reports the progress or the end of an operation. Refused with {@code FENCED} if that attempt

@@ -77,13 +77,7 @@ public sealed interface Query {
      * @param after the key after which the list starts; no snapshot needs to have this key
      * @param most the maximum number of results; 0 for no limit
      */
-    record ListSnapshots(String name, Optional<SnapshotKey> after, int most) implements Query {
-
-        /** Lists all snapshots in one answer. */
-        public ListSnapshots() {
-            this("", Optional.empty(), 0);
-        }
-    }
+    record ListSnapshots(String name, Optional<SnapshotKey> after, int most) implements Query {}
 
     /**
      * A long poll for the progress of a snapshot group. It returns the group's rows, without their
@@ -384,7 +378,8 @@ public sealed interface Query {
     record ListHolds(Optional<VolumeId> volume) implements Query {}
 
     /**
-     * Asks for a peer's release and the cluster version. The answer is {@link Answer.Versions}. A follower answers it too, but {@link MetadataClient} asks the leader.
+     * Asks for a peer's release and the cluster version. The answer is {@link Answer.Versions}. A
+     * follower answers it too, but {@link MetadataClient} asks the leader.
      */
     record ShowVersions() implements Query {}
 

@@ -17,15 +17,6 @@ public record NvmeConnection(
         boolean tls,
         boolean previousKey) {
 
-    /** Describes a controller that uses neither TLS nor a key which is being replaced. */
-    public NvmeConnection(
-            HostSubsystem subsystem,
-            boolean accessible,
-            boolean authenticated,
-            boolean needsSecret) {
-        this(subsystem, accessible, authenticated, needsSecret, false, false);
-    }
-
     /** Whether the host was given a secret after it had connected without one. */
     public boolean lacksAuthentication() {
         return needsSecret && !authenticated;

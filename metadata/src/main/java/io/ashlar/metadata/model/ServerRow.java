@@ -33,29 +33,6 @@ public record ServerRow(
         Optional<MaintenanceWindow> maintenance,
         Optional<NvmePort> nvme) {
 
-    /** Creates the row of a server that is not in maintenance mode. */
-    public ServerRow(
-            ServerId id,
-            UUID identity,
-            String zone,
-            HostPort peerAddress,
-            HostPort nbdAddress,
-            ServerState state,
-            long nonce,
-            boolean draining) {
-        this(
-                id,
-                identity,
-                zone,
-                peerAddress,
-                nbdAddress,
-                state,
-                nonce,
-                draining,
-                Optional.empty(),
-                Optional.empty());
-    }
-
     /** Whether the server has a maintenance window that has not expired. */
     public boolean inMaintenance() {
         return maintenance.isPresent() && !maintenance.get().expired();

@@ -27,29 +27,6 @@ public record TokenRow(
         Optional<StorageQuota> storage,
         long periodMillis) {
 
-    /** Creates a token without limits on what is stored. */
-    public TokenRow(
-            long id,
-            String name,
-            String hash,
-            Role role,
-            String prefix,
-            Quota quota,
-            long createdAtMillis,
-            long expiresAtMillis) {
-        this(
-                id,
-                name,
-                hash,
-                role,
-                prefix,
-                quota,
-                createdAtMillis,
-                expiresAtMillis,
-                Optional.empty(),
-                0);
-    }
-
     /** The maximum number of tokens, including expired ones. */
     public static final int MAX_TOKENS = 1000;
 

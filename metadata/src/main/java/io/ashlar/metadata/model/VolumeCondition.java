@@ -31,17 +31,6 @@ public record VolumeCondition(
         faults = List.copyOf(faults);
     }
 
-    /** Creates the condition of a volume without an external source. */
-    public VolumeCondition(
-            VolumeId volume,
-            int inSync,
-            int reachable,
-            int usable,
-            List<VolumeFault> faults,
-            Optional<FailureTolerance> tolerance) {
-        this(volume, inSync, reachable, usable, faults, tolerance, Optional.empty());
-    }
-
     /** Whether a client can attach the volume and read all of it. */
     public Verdict readable() {
         return faults.stream().map(fault -> fault.kind().reads()).reduce(Verdict.YES, Verdict::and);
@@ -69,7 +58,10 @@ public record VolumeCondition(
         return new VolumeHealth(inSync, outage().isPresent() ? 0 : usable);
     }
 
-    /** Omits the faults that a caller of this {@linkplain ClusterVersion#level level} could not decode. */
+    /**
+     * Omits the faults that a caller of this {@linkplain ClusterVersion#level level} could not
+     * decode.
+     */
     public VolumeCondition forLevel(int level) {
         return new VolumeCondition(
                 volume,

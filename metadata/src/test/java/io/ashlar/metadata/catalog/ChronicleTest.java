@@ -104,7 +104,7 @@ class ChronicleTest extends CatalogFixture {
                 (Answer.Snapshots)
                         catalog.submit(
                                 new Command.PlanSnapshots(
-                                        new UUID(1, 1), List.of(monday, tuesday), 0));
+                                        new UUID(1, 1), List.of(monday, tuesday), 0, false));
         catalog.submit(snapshotTaken(made.volume(), planned.snapshots().getFirst().id(), 1, 5));
         catalog.submit(new Command.DeleteSnapshot("db", "monday"));
         catalog.submit(new Command.DeleteSnapshot("db", "tuesday")); // never taken

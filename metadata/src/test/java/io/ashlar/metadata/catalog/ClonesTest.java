@@ -105,7 +105,9 @@ class ClonesTest extends CatalogFixture {
         long epoch = forceLease(test.id(), 1);
         assertEquals(List.of(), replanned(1), "nobody wants it to copy");
         done(new Command.DeleteSnapshot("db", "monday"));
-        assertEquals(new Answer.Snapshots(List.of()), catalog.ask(new Query.ListSnapshots()));
+        assertEquals(
+                new Answer.Snapshots(List.of()),
+                catalog.ask(new Query.ListSnapshots("", Optional.empty(), 0)));
         refused(ErrorCode.NOT_FOUND, new Command.DeleteSnapshot("db", "monday"));
         refused(ErrorCode.NOT_FOUND, clone("db", "monday", "late", 0));
         assertEquals(1, tables.snapshots().rows().size());

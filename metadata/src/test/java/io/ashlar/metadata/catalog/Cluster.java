@@ -221,7 +221,16 @@ public final class Cluster {
     public static ServerRow liveServer(int n, long nonce, String zone) {
         HostPort address = new HostPort("127.0.0.1", n);
         return new ServerRow(
-                server(n), new UUID(5, n), zone, address, address, ServerState.ALIVE, nonce, false);
+                server(n),
+                new UUID(5, n),
+                zone,
+                address,
+                address,
+                ServerState.ALIVE,
+                nonce,
+                false,
+                Optional.empty(),
+                Optional.empty());
     }
 
     public static Command.PlanSnapshots planSnapshot(String volume, String name) {
@@ -229,7 +238,8 @@ public final class Cluster {
     }
 
     public static Command.PlanSnapshots planSnapshot(UUID id, String volume, String name, long at) {
-        return new Command.PlanSnapshots(id, List.of(new Command.WantedSnapshot(volume, name)), at);
+        return new Command.PlanSnapshots(
+                id, List.of(new Command.WantedSnapshot(volume, name)), at, false);
     }
 
     public static Command.ChangeMembers changeMembers(Command.MemberChange... changes) {

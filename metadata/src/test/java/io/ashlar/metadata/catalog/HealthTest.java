@@ -200,7 +200,8 @@ class HealthTest extends CatalogFixture {
                         3,
                         3,
                         List.of(),
-                        Optional.of(new FailureTolerance(2, 1, Limit.MIRRORS, List.of(), 0))),
+                        Optional.of(new FailureTolerance(2, 1, Limit.MIRRORS, List.of(), 0)),
+                        Optional.empty()),
                 condition(db));
         assertEquals(List.of(), status().problems());
     }

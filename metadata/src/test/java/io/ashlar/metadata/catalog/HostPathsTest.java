@@ -127,7 +127,8 @@ class HostPathsTest {
     private void connect(int... servers) {
         connections.clear();
         for (int n : servers) {
-            connections.put(n, List.of(new NvmeConnection(key(), true, false, false)));
+            connections.put(
+                    n, List.of(new NvmeConnection(key(), true, false, false, false, false)));
         }
         report();
     }
@@ -408,7 +409,8 @@ class HostPathsTest {
     void anInaccessiblePathIsNoAlarmButReplacesNoWorkingOne() {
         connect(1);
         for (int n : List.of(2, 3)) {
-            connections.put(n, List.of(new NvmeConnection(key(), false, false, false)));
+            connections.put(
+                    n, List.of(new NvmeConnection(key(), false, false, false, false, false)));
         }
         pass(GRACE);
         assertEquals("DEGRADED: LIVE INACCESSIBLE INACCESSIBLE", paths());
@@ -438,12 +440,16 @@ class HostPathsTest {
     void aServerThatHadTheLastPathIsRemovedOnceTheHostHasAnother() {
         connect(4);
         stop(4);
-        refused(ErrorCode.IN_USE, new Command.RemoveServer(server(4)), "had the last path", HOST);
+        refused(
+                ErrorCode.IN_USE,
+                new Command.RemoveServer(server(4), false),
+                "had the last path",
+                HOST);
         event(new Command.RemoveServer(server(4), /* force= */ true));
         event(drain(4));
         connect(1);
         connect();
-        accepted(new Command.RemoveServer(server(4)));
+        accepted(new Command.RemoveServer(server(4), false));
     }
 
     @Test
@@ -454,7 +460,10 @@ class HostPathsTest {
         silent.add(1);
         start(1);
 
-        refused(ErrorCode.UNAVAILABLE, new Command.RemoveServer(server(4)), "paths on server-1");
+        refused(
+                ErrorCode.UNAVAILABLE,
+                new Command.RemoveServer(server(4), false),
+                "paths on server-1");
     }
 
     @Test
@@ -493,10 +502,10 @@ class HostPathsTest {
     @Test
     void aPathWithoutAuthenticationIsAProblemOnlyIfItsHostHasASecret() {
         connect(1, 2, 3);
-        connections.put(1, List.of(new NvmeConnection(key(), true, true, true)));
+        connections.put(1, List.of(new NvmeConnection(key(), true, true, true, false, false)));
         report();
         assertEquals(List.of(), problems());
-        connections.put(2, List.of(new NvmeConnection(key(), true, false, true)));
+        connections.put(2, List.of(new NvmeConnection(key(), true, false, true, false, false)));
         report();
         assertProblem(ProblemKind.HOST_UNAUTHENTICATED.id(), HOST, "'db' through server-2 without");
         assertEquals(1, health().unauthenticatedPaths());
@@ -507,11 +516,11 @@ class HostPathsTest {
         Command require =
                 new Command.PublishVolume("db", HOST, false, true, Optional.of(true), false);
         connect(1, 2);
-        connections.put(1, List.of(new NvmeConnection(key(), true, true, true)));
+        connections.put(1, List.of(new NvmeConnection(key(), true, true, true, false, false)));
         report();
         assertTrue(plan(require).toString().contains("without authentication"));
 
-        connections.put(2, List.of(new NvmeConnection(key(), true, true, true)));
+        connections.put(2, List.of(new NvmeConnection(key(), true, true, true, false, false)));
         report();
         assertInstanceOf(Event.VolumePublished.class, event(require));
     }
@@ -545,6 +554,8 @@ class HostPathsTest {
                         new NvmeConnection(
                                 new HostSubsystem("nqn.host-" + host, volume, Optional.empty()),
                                 true,
+                                false,
+                                false,
                                 false,
                                 false));
             }

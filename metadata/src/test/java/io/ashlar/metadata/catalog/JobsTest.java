@@ -373,7 +373,8 @@ class JobsTest extends CatalogFixture {
                         IntStream.range(0, SnapshotPlans.MAX_PER_VOLUME)
                                 .mapToObj(n -> new Command.WantedSnapshot("data", "s" + n))
                                 .toList(),
-                        0));
+                        0,
+                        false));
         pass(5);
         assertEquals(1, state(job).failures());
         assertTrue(problems().getFirst().contains("has 250 snapshots"), problems().toString());
@@ -388,7 +389,8 @@ class JobsTest extends CatalogFixture {
                         List.of(
                                 new Command.WantedSnapshot("data", "a"),
                                 new Command.WantedSnapshot("data", "b")),
-                        now));
+                        now,
+                        false));
         List<SnapshotRow> snapshots = takeSnapshots();
         for (SnapshotRow row : snapshots.reversed()) {
             done(new Command.RecordBackup(backupOf(row), 0, 0));

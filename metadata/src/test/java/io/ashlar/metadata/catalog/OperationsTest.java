@@ -44,7 +44,8 @@ class OperationsTest {
         return keyed(
                 token,
                 operation,
-                new Command.StartOperation(id(operation), 1, "restore", volume, id(starter)));
+                new Command.StartOperation(
+                        id(operation), 1, "restore", volume, id(starter), false));
     }
 
     private boolean starts(long operation, long starter) {
@@ -113,7 +114,8 @@ class OperationsTest {
     @Test
     void aVolumeHasOneOperationAndAnInterruptedOneStaysFenced() {
         long other = cluster.token("other", Role.VOLUMES, "", Quota.NONE);
-        Command second = as(other, new Command.StartOperation(id(2), 1, "revert", "a-db", id(1)));
+        Command second =
+                as(other, new Command.StartOperation(id(2), 1, "revert", "a-db", id(1), false));
         Event concurrent = cluster.plan(second);
         starts(1, 1);
         assertFalse(cluster.applies(concurrent));
@@ -143,9 +145,11 @@ class OperationsTest {
         starts(1, 1);
         long other = cluster.token("other", Role.VOLUMES, "", Quota.NONE);
         cluster.refused(
-                INVALID, as(token, new Command.StartOperation(id(1), 2, "restore", "a-db", id(1))));
+                INVALID,
+                as(token, new Command.StartOperation(id(1), 2, "restore", "a-db", id(1), false)));
         cluster.refused(
-                INVALID, as(other, new Command.StartOperation(id(1), 1, "restore", "a-db", id(1))));
+                INVALID,
+                as(other, new Command.StartOperation(id(1), 1, "restore", "a-db", id(1), false)));
         assertEquals(List.of(), list(new Query.ListOperations(Optional.of(id(1)), other)));
         assertEquals(all(), list(new Query.ListOperations(Optional.of(id(1)))));
     }

@@ -367,7 +367,10 @@ final class PairCluster {
         Map<HostSubsystem, NvmeConnection> all = new HashMap<>();
         if (!stopped.contains(server)) {
             tables.table(Schema.PUBLISHED)
-                    .scan((key, _) -> all.put(key, new NvmeConnection(key, true, false, false)));
+                    .scan((key, _) ->
+                            all.put(
+                                    key,
+                                    new NvmeConnection(key, true, false, false, false, false)));
         }
         return all;
     }

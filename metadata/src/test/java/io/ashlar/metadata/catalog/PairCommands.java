@@ -135,7 +135,7 @@ final class PairCommands {
                         ScheduleSettings.ofSnapshots(new Recurrence(PairCluster.HOURLY, 0), 1),
                         0),
                 withToken(new Command.RecordRequest(name, "handover")),
-                withToken(new Command.StartOperation(ID, 1, "revert", name, ID)),
+                withToken(new Command.StartOperation(ID, 1, "revert", name, ID, false)),
                 // These two come from an attempt that was taken over.
                 new Command.UpdateRewrite(
                         id, ID, RewriteProgress.preparing(RewriteProgress.Undo.NONE), List.of()),
@@ -281,7 +281,10 @@ final class PairCommands {
                         new DaemonName(DaemonName.Kind.RUNNER, "second"),
                         List.of(new CertificateExpiry("/cert.pem", false, now))),
                 new Command.ReleaseHold(ID));
-        cluster.tables.table(Schema.HOLDS).rows().forEach(row -> add(new Command.ReleaseHold(row.id())));
+        cluster.tables
+                .table(Schema.HOLDS)
+                .rows()
+                .forEach(row -> add(new Command.ReleaseHold(row.id())));
     }
 
     private void onDrills() {
@@ -372,7 +375,7 @@ final class PairCommands {
                         server, Duration.ofHours(1), MaintenanceWindow.Check.NONE),
                 new Command.ExitMaintenance(server),
                 new Command.ExpireMaintenance(server, cluster.millis),
-                new Command.RemoveServer(server),
+                new Command.RemoveServer(server, false),
                 new Command.RemoveServer(server, /* force= */ true),
                 new Command.DrainServer(server, true, /* force= */ true),
                 new Command.RemoveDevice(server, device));

@@ -42,7 +42,7 @@ class RemovalTest extends CatalogFixture {
     @Test
     void forgetsALostServerWithItsDevicesAndFreesItsName() {
         expire(3);
-        done(new Command.RemoveServer(server(3)));
+        done(new Command.RemoveServer(server(3), false));
         Answer.Status status = status();
         assertEquals(2, status.servers());
         assertEquals(Optional.empty(), tables.devices().get(device(3)));
@@ -62,12 +62,16 @@ class RemovalTest extends CatalogFixture {
 
     @Test
     void keepsAServerThatIsAliveOrNeeded() {
-        assertTrue(rejected(new Command.RemoveServer(server(3))).message().contains("alive"));
+        assertTrue(
+                rejected(new Command.RemoveServer(server(3), false)).message().contains("alive"));
         catalog.submit(createVolume("db", GIB, 3));
         expire(3);
-        String needed = rejected(new Command.RemoveServer(server(3))).message();
+        String needed = rejected(new Command.RemoveServer(server(3), false)).message();
         assertContains(needed, "volumes db");
-        assertTrue(rejected(new Command.RemoveServer(server(7))).message().contains("server-7"));
+        assertTrue(
+                rejected(new Command.RemoveServer(server(7), false))
+                        .message()
+                        .contains("server-7"));
     }
 
     @Test
@@ -75,7 +79,7 @@ class RemovalTest extends CatalogFixture {
         VolumeView one = addVolume("one", GIB, 1);
         int n = one.servers().keySet().contains(server(1)) ? 1 : 2;
         expire(n);
-        String needed = rejected(new Command.RemoveServer(server(n))).message();
+        String needed = rejected(new Command.RemoveServer(server(n), false)).message();
         assertContains(needed, "only current copy of volumes one");
     }
 
@@ -90,7 +94,7 @@ class RemovalTest extends CatalogFixture {
         VolumeId id = db.volume().id();
         catalog.submit(acquireLease(id, idle));
         expire(idle);
-        done(new Command.RemoveServer(server(idle)));
+        done(new Command.RemoveServer(server(idle), false));
 
         VolumeView left = Cluster.view(catalog.ask(new Query.ReadVolume(id)));
         assertEquals(new Lease(1, Optional.empty()), left.volume().lease());

@@ -201,7 +201,7 @@ class SchedulesTest extends CatalogFixture {
         for (int i = 0; i < SnapshotPlans.MAX_PER_VOLUME; i++) {
             many.add(new Command.WantedSnapshot("data", "s" + i));
         }
-        catalog.submit(new Command.PlanSnapshots(new UUID(1, 1), many, 0));
+        catalog.submit(new Command.PlanSnapshots(new UUID(1, 1), many, 0, false));
         takeAll();
         pass("2026-12-23T13:00:00Z");
         pass("2026-12-23T14:00:00Z");

@@ -55,7 +55,8 @@ class SnapshotsTest extends CatalogFixture {
                         .map(w -> w.split("@", 2))
                         .map(w -> new Command.WantedSnapshot(w[0], w[1]))
                         .toList(),
-                NOON);
+                NOON,
+                false);
     }
 
     private List<SnapshotRow> planned(int request, String... wanted) {
@@ -101,7 +102,7 @@ class SnapshotsTest extends CatalogFixture {
         assertEquals(2, word.cuts().size());
         assertEquals(
                 new Answer.Snapshots(List.of(large.taken(List.of(word.cuts().getFirst())), small)),
-                catalog.ask(new Query.ListSnapshots()));
+                catalog.ask(new Query.ListSnapshots("", Optional.empty(), 0)));
     }
 
     @Test

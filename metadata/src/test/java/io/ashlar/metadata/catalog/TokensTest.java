@@ -99,7 +99,7 @@ class TokensTest {
                         new BackupRow(id, snapshot, 1, "/store", "b", List.of()), 0, 0),
                 new Command.RecordRequest(name, "a handover was requested"),
                 new Command.StartOperation(
-                        UUID.randomUUID(), 1, "restore", name, UUID.randomUUID()),
+                        UUID.randomUUID(), 1, "restore", name, UUID.randomUUID(), false),
                 new Command.DeleteSnapshot(name, "s"),
                 new Command.RenameVolume(name + "2", "a-renamed", false),
                 new Command.DeleteVolume(name, true, true));

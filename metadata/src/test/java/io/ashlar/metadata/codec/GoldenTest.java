@@ -193,7 +193,17 @@ class GoldenTest {
                         checkRow(
                                 "08011201741a02303020033200380140064802",
                                 TokenRow.class,
-                                new TokenRow(1, "t", "00", Role.REPLICATION, "", Quota.NONE, 1, 3)
+                                new TokenRow(
+                                                1,
+                                                "t",
+                                                "00",
+                                                Role.REPLICATION,
+                                                "",
+                                                Quota.NONE,
+                                                1,
+                                                3,
+                                                Optional.empty(),
+                                                0)
                                         .renewedAt(4)),
                 () ->
                         checkRow(
@@ -238,11 +248,7 @@ class GoldenTest {
     @Test
     void everyQueryAndAnswerHasASample() {
         // SpaceCodecTest has the others.
-        Set<Class<?>> sampled =
-                new HashSet<>(
-                        Set.of(
-                                Query.ShowSpace.class,
-                                Answer.Space.class));
+        Set<Class<?>> sampled = new HashSet<>(Set.of(Query.ShowSpace.class, Answer.Space.class));
         for (Ask ask : Samples.asks()) {
             if (ask instanceof Ask.Of(Query query)) {
                 sampled.add(query.getClass());

@@ -248,7 +248,17 @@ public final class Samples {
                     1_795_000_000_000L);
     static final LocationRow LOCATION_ROW = new LocationRow(MIRROR, EXTENT, SERVER, DEVICE);
     static final ServerRow SERVER_ROW =
-            new ServerRow(SERVER, UUID_1, "zone-a", PEER, NBD, ServerState.EXPIRED, -9, false);
+            new ServerRow(
+                    SERVER,
+                    UUID_1,
+                    "zone-a",
+                    PEER,
+                    NBD,
+                    ServerState.EXPIRED,
+                    -9,
+                    false,
+                    Optional.empty(),
+                    Optional.empty());
     static final DeviceRow DEVICE_ROW =
             new DeviceRow(
                     DEVICE, SERVER, "/disk/1", 1L << 41, DeviceState.FAILED, DeviceGeneration.NONE);
@@ -388,7 +398,17 @@ public final class Samples {
     private static final Map<String, String> LABELS = Map.of("tier", "gold", "a.io/b", "");
     private static final Quota QUOTA = new Quota(1L << 40, 20);
     private static final TokenRow TOKEN =
-            new TokenRow(320, "ci", "ab", Role.VOLUMES, "ci-", QUOTA, AT, AT + 1000);
+            new TokenRow(
+                    320,
+                    "ci",
+                    "ab",
+                    Role.VOLUMES,
+                    "ci-",
+                    QUOTA,
+                    AT,
+                    AT + 1000,
+                    Optional.empty(),
+                    0);
     private static final StorageQuota STORAGE = new StorageQuota(1L << 42, 100, 1L << 41);
     private static final VolumeUsage VOLUME_USAGE =
             new VolumeUsage(
@@ -650,8 +670,7 @@ public final class Samples {
                 new Event.SnapshotHeld(HOLD, true),
                 new Event.HoldReleased(UUID_1),
                 new Event.VolumePublished(
-                        VOLUME,
-                        new Publications(2, List.of()).withNumbered("nqn.host", true)),
+                        VOLUME, new Publications(2, List.of()).withNumbered("nqn.host", true)),
                 new Event.TokenCreated(TOKEN.withStorage(STORAGE)),
                 new Event.CertificatesReported(
                         CERTIFICATES, List.of(new DaemonName(DaemonName.Kind.API, "a:1"))),
@@ -801,11 +820,11 @@ public final class Samples {
                         1_795_000_000_000L,
                         Command.OverrideInSync.Loss.FLUSHED_WRITES),
                 new Command.GrowVolume(VOLUME, 1L << 41),
-                new Command.RemoveServer(SERVER),
+                new Command.RemoveServer(SERVER, false),
                 new Command.RemoveDevice(SERVER, DEVICE),
                 new Command.DeleteVolume("db", false, true),
                 new Command.PlanSnapshots(
-                        UUID_1, List.of(new Command.WantedSnapshot("db", "monday")), AT),
+                        UUID_1, List.of(new Command.WantedSnapshot("db", "monday")), AT, false),
                 new Command.SnapshotTaken(VOLUME, SNAPSHOT, 9, List.of(CUT)),
                 new Command.DeleteSnapshot("db", "monday"),
                 new Command.CloneSnapshot(UUID_1, "db", "monday", "test", 1L << 41, POLICY),
@@ -878,7 +897,7 @@ public final class Samples {
                         Optional.empty(),
                         new Command.DeleteVolume("db", false)),
                 new Command.RecordRequest("db", "handover"),
-                new Command.StartOperation(UUID_1, -5, "restore", "db", new UUID(3, 4)),
+                new Command.StartOperation(UUID_1, -5, "restore", "db", new UUID(3, 4), false),
                 new Command.UpdateOperation(
                         ATTEMPT,
                         OperationRow.State.FAILED,
@@ -1112,7 +1131,7 @@ public final class Samples {
                                         0,
                                         Set.of(),
                                         ServerLoad.NONE))),
-                new Ask.Of(new Query.ListSnapshots()),
+                new Ask.Of(new Query.ListSnapshots("", Optional.empty(), 0)),
                 new Ask.Of(new Query.ReadNews(-20, 100)),
                 new Ask.Of(new Query.Heartbeat(SERVER, -9, BUSY)),
                 new Ask.Of(new Query.AwaitSnapshots(SNAPSHOT, SnapshotGroup.Stage.HOLDING)),
@@ -1195,7 +1214,9 @@ public final class Samples {
                                                         "nqn.host", VOLUME, Optional.empty()),
                                                 true,
                                                 true,
-                                                true)),
+                                                true,
+                                                false,
+                                                false)),
                                 List.of(
                                         new HostSubsystem(
                                                 "nqn.host", VOLUME, Optional.of(SNAPSHOT))),
@@ -1677,6 +1698,7 @@ public final class Samples {
                                                                 List.of(SERVER),
                                                                 List.of(new MirrorId(7)),
                                                                 "")),
+                                                Optional.empty(),
                                                 Optional.empty()),
                                         new VolumeCondition(
                                                 VOLUME,
@@ -1694,7 +1716,8 @@ public final class Samples {
                                                                 0,
                                                                 FailureTolerance.Limit.KEY,
                                                                 List.of(SERVER),
-                                                                1)))))),
+                                                                1)),
+                                                Optional.empty())))),
                 new Reply.Answered(
                         new Answer.Drills(
                                 List.of(DRILL, DrillRow.created(311, Optional.empty(), AT)),
@@ -1875,10 +1898,13 @@ public final class Samples {
         tables.usage().put(DEVICE, new Usage(2, 1L << 33));
         tables.placed().put(new DeviceMirror(DEVICE, MIRROR), new VolumeExtent(VOLUME, EXTENT, 3));
         tables.table(Schema.HELD).put(new ServerVolume(SERVER, VOLUME), 9L);
-        tables.table(Schema.PUBLISHED).put(new HostSubsystem("nqn.host", VOLUME, Optional.empty()), 4L);
-        tables.table(Schema.PUBLISHED).put(new HostSubsystem("nqn.host", VOLUME, Optional.of(SNAPSHOT)), 5L);
+        tables.table(Schema.PUBLISHED)
+                .put(new HostSubsystem("nqn.host", VOLUME, Optional.empty()), 4L);
+        tables.table(Schema.PUBLISHED)
+                .put(new HostSubsystem("nqn.host", VOLUME, Optional.of(SNAPSHOT)), 5L);
         tables.unsettled().put(EXTENT, VOLUME);
-        tables.table(Schema.CLONES).put(new SnapshotHeir(snapshot, new VolumeId(77)), new VolumeId(77));
+        tables.table(Schema.CLONES)
+                .put(new SnapshotHeir(snapshot, new VolumeId(77)), new VolumeId(77));
         tables.snapshots().put(snapshot, SNAPSHOT_ROW);
         tables.table(Schema.PLANNED).put(SNAPSHOT, VOLUME);
         tables.table(Schema.ENDED).put(5L, new EndedSnapshot(16_389, snapshot));
@@ -1931,7 +1957,8 @@ public final class Samples {
                                 new RequestResult(RequestResult.Kind.SNAPSHOTS, List.of(304L))));
         tables.table(Schema.RECEIPT_ORDER).put(new ReceiptNumber(7, 8), UUID_1);
         tables.table(Schema.RECEIPT_RANGES).put(7L, new ReceiptRange(8, 9));
-        tables.table(Schema.OPERATIONS).put(key, new StoredOperation(OPERATION, new UUID(5, 6), 300));
+        tables.table(Schema.OPERATIONS)
+                .put(key, new StoredOperation(OPERATION, new UUID(5, 6), 300));
         tables.table(Schema.OPERATION_OWNERS).put(UUID_1, 7L);
         tables.news().put(NEWS.number(), NEWS);
         tables.table(Schema.REWRITES).put(VOLUME, REWRITE);

@@ -133,7 +133,7 @@ class GroupTest {
         TestGroup.registerServer(client, n);
         Command expire = new Command.ExpireServer(server(n), 1);
         TestGroup.await(() -> client.submit(expire) instanceof Answer.Done);
-        Command remove = new Command.RemoveServer(server(n));
+        Command remove = new Command.RemoveServer(server(n), false);
         TestGroup.await(() -> client.submit(remove) instanceof Answer.Done);
         assertEquals(ErrorCode.NOT_FOUND, refusal(client.submit(remove)));
     }
@@ -183,8 +183,7 @@ class GroupTest {
     @Test
     void tellsAClientItsFeatureLevel() {
         assertEquals(
-                Answer.Versions.of(ClusterVersion.LATEST),
-                client.ask(new Query.ShowVersions()));
+                Answer.Versions.of(ClusterVersion.LATEST), client.ask(new Query.ShowVersions()));
     }
 
     @Test

@@ -324,7 +324,9 @@ class StoreTest {
                                                                 "",
                                                                 Quota.NONE,
                                                                 1,
-                                                                2)
+                                                                2,
+                                                                Optional.empty(),
+                                                                0)
                                                         .renewedAt(3)),
                         t ->
                                 t.table(Schema.DELETION_SETTINGS)

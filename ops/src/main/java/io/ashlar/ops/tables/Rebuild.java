@@ -281,7 +281,9 @@ public final class Rebuild {
                                     NOWHERE,
                                     ServerState.EXPIRED,
                                     0,
-                                    false)));
+                                    false,
+                                    Optional.empty(),
+                                    Optional.empty())));
             for (ServerWords.DeviceWords device : server.devices()) {
                 rows.add(
                         new TableRow.Device(

@@ -8,6 +8,7 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.ops.api.http.HttpRefusal;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class AdmissionTest {
@@ -15,7 +16,8 @@ class AdmissionTest {
     private final Admission admission = new Admission(2, 1);
 
     private static TokenRow token(long id) {
-        return new TokenRow(id, "t" + id, "hash", Role.VIEWER, "", Quota.NONE, 0, 1);
+        return new TokenRow(
+                id, "t" + id, "hash", Role.VIEWER, "", Quota.NONE, 0, 1, Optional.empty(), 0);
     }
 
     private void assertRefused(long id, String cause) {

@@ -126,7 +126,7 @@ class HealthApiTest {
             for (int number = 1; number <= 3; number++) {
                 List<NvmeConnection> connected =
                         number == 1
-                                ? List.of(new NvmeConnection(key, true, false, false))
+                                ? List.of(new NvmeConnection(key, true, false, false, false, false))
                                 : List.of();
                 api.cluster.ask(
                         new Query.ReportPaths(

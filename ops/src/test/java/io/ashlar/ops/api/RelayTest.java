@@ -253,7 +253,7 @@ class RelayTest {
                         new Query.ShowVolume("a-left", true, true),
                         new Query.ShowVolume("b-secret"),
                         new Query.ReadVolume(row("b-secret").id()),
-                        new Query.ListSnapshots(),
+                        new Query.ListSnapshots("", Optional.empty(), 0),
                         new Query.FindSnapshots("", 0, "", 100),
                         new Query.ShowContents(ids),
                         new Query.ShowVolumeUsage(ids),
@@ -315,7 +315,7 @@ class RelayTest {
             api.cluster.create("b-" + i, 1);
             wanted.add(new Command.WantedSnapshot("b-" + i, "s"));
         }
-        api.cluster.accept(new Command.PlanSnapshots(UUID.randomUUID(), wanted, 0));
+        api.cluster.accept(new Command.PlanSnapshots(UUID.randomUUID(), wanted, 0, false));
         api.createWithSnapshot("a-2");
         assertEquals(
                 List.of(row("a-1").id(), row("a-2").id()),

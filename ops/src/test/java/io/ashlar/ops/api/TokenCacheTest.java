@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 class TokenCacheTest {
 
     private static final TokenRow TOKEN =
-            new TokenRow(1, "ci", "hash", Role.VIEWER, "", Quota.NONE, 0, 60_000);
+            new TokenRow(
+                    1, "ci", "hash", Role.VIEWER, "", Quota.NONE, 0, 60_000, Optional.empty(), 0);
 
     private final List<TokenRow> tokens = new ArrayList<>(List.of(TOKEN));
     private long nanos;
@@ -81,7 +82,17 @@ class TokenCacheTest {
     void asksForARenewalThatIsDueOnceAMinute() {
         tokens.set(
                 0,
-                new TokenRow(1, "ci", "hash", Role.VIEWER, "", Quota.NONE, 0, 600_000)
+                new TokenRow(
+                                1,
+                                "ci",
+                                "hash",
+                                Role.VIEWER,
+                                "",
+                                Quota.NONE,
+                                0,
+                                600_000,
+                                Optional.empty(),
+                                0)
                         .renewedAt(0));
         findAfter(59_000);
         assertEquals(List.of(), renewed);

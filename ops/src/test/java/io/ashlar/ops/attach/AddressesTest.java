@@ -31,7 +31,9 @@ class AddressesTest {
                 new HostPort("host", 200 + number),
                 state,
                 1,
-                false);
+                false,
+                Optional.empty(),
+                Optional.empty());
     }
 
     private static HostPort nbd(int number) {
@@ -81,7 +83,9 @@ class AddressesTest {
                 address,
                 ServerState.ALIVE,
                 1,
-                false);
+                false,
+                Optional.empty(),
+                Optional.empty());
     }
 
     @Test

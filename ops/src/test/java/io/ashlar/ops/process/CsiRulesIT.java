@@ -684,7 +684,9 @@ class CsiRulesIT {
 
     /** Returns the rows of all snapshots, including those that the driver does not list. */
     private static List<SnapshotRow> snapshotRows(LocalCluster cluster) {
-        return ((Answer.Snapshots) cluster.metadata().ask(new Query.ListSnapshots())).snapshots();
+        return ((Answer.Snapshots)
+                        cluster.metadata().ask(new Query.ListSnapshots("", Optional.empty(), 0)))
+                .snapshots();
     }
 
     private static VolumeRow row(LocalCluster cluster, String name) {

@@ -58,8 +58,7 @@ import java.util.function.LongSupplier;
  */
 public final class MemoryCluster extends FaultyClient {
 
-    public static final ServerReport CURRENT =
-            ServerReport.NONE.withLevel(ServerReport.LEVEL);
+    public static final ServerReport CURRENT = ServerReport.NONE.withLevel(ServerReport.LEVEL);
     private static final long START = Instant.parse("2026-12-23T13:10:00Z").toEpochMilli();
 
     private final Catalog catalog;
@@ -261,7 +260,7 @@ public final class MemoryCluster extends FaultyClient {
     /** Requests a snapshot, without taking it. */
     public void snapshot(String volume, String name, long atMillis) {
         var wanted = List.of(new Command.WantedSnapshot(volume, name));
-        accept(new Command.PlanSnapshots(UUID.randomUUID(), wanted, atMillis));
+        accept(new Command.PlanSnapshots(UUID.randomUUID(), wanted, atMillis, false));
     }
 
     /** Takes a snapshot. Server 1 keeps the lease. */

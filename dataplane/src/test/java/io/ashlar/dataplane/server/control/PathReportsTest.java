@@ -160,7 +160,9 @@ class PathReportsTest {
                                 new HostSubsystem(node, new VolumeId(1), Optional.empty()),
                                 true,
                                 false,
-                                true)),
+                                true,
+                                false,
+                                false)),
                 List.copyOf(known().orElseThrow()));
     }
 }

@@ -15,6 +15,7 @@ import io.ashlar.metadata.model.ServerState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -46,7 +47,9 @@ class ReachabilityCheckTest {
                 new HostPort("10.0.0." + n, 10809),
                 state,
                 nonce,
-                false);
+                false,
+                Optional.empty(),
+                Optional.empty());
     }
 
     private static List<ServerRow> living(long nonceOfTwo) {

@@ -113,7 +113,7 @@ class RegistrationTest {
         assertEquals(0, calls.get());
 
         List<Command.WantedSnapshot> monday = List.of(new Command.WantedSnapshot("db", "monday"));
-        group.submit(new Command.PlanSnapshots(new UUID(6, 6), monday, 0));
+        group.submit(new Command.PlanSnapshots(new UUID(6, 6), monday, 0, false));
         heartbeat.run();
         assertEquals(1, calls.get());
     }

@@ -125,9 +125,7 @@ class SpaceModelTest {
                             List.of(new Command.OfferedDevice(device, "/disk", 1L << 40))));
             catalog.ask(
                     new Query.Heartbeat(
-                            self.server(),
-                            n,
-                            ServerReport.NONE.withLevel(ServerReport.LEVEL)));
+                            self.server(), n, ServerReport.NONE.withLevel(ServerReport.LEVEL)));
             reports = new SizeReports(self, catalog);
             reports.add(device, reply -> reply.accept(count()));
         }
@@ -327,7 +325,8 @@ class SpaceModelTest {
                 new Command.PlanSnapshots(
                         new UUID(5, ++requests),
                         List.of(new Command.WantedSnapshot(volume.name, name)),
-                        0);
+                        0,
+                        false);
         SnapshotId id = ((Answer.Snapshots) accepted(plan)).snapshots().getFirst().id();
         List<ExtentCut> cuts = new ArrayList<>();
         for (ExtentRow extent : view(volume.volume).extents()) {

@@ -59,7 +59,9 @@ final class TokenPlans {
                                 c.prefix(),
                                 c.quota(),
                                 now,
-                                now + c.lifetime().toMillis())
+                                now + c.lifetime().toMillis(),
+                                Optional.empty(),
+                                0)
                         .withStorage(c.storage());
         StorageQuotaRule.checkNew(tables, leader, token);
         return new Proposed(new Event.TokenCreated(token));

@@ -7,6 +7,7 @@ import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.TokenRow;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class EventVisibilityTest {
@@ -14,7 +15,18 @@ class EventVisibilityTest {
 
     private static String seenWith(String prefix) {
         NewsRow event = new NewsRow(1, 1, NewsKind.SNAPSHOT_GAVE_WAY, "ci-db", "", "auto", 0, TEXT);
-        TokenRow token = new TokenRow(1, "ci", "hash", Role.VOLUMES, prefix, Quota.NONE, 0, 1);
+        TokenRow token =
+                new TokenRow(
+                        1,
+                        "ci",
+                        "hash",
+                        Role.VOLUMES,
+                        prefix,
+                        Quota.NONE,
+                        0,
+                        1,
+                        Optional.empty(),
+                        0);
         return EventVisibility.of(event, token).orElseThrow().text();
     }
 

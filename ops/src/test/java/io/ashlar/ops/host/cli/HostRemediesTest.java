@@ -51,7 +51,9 @@ public class HostRemediesTest extends Remedies {
                 server,
                 one ->
                         one.connections.put(
-                                key, new NvmeConnection(key, true, authenticated, needsSecret)));
+                                key,
+                                new NvmeConnection(
+                                        key, true, authenticated, needsSecret, false, false)));
     }
 
     private void connect(String server) {

@@ -41,7 +41,14 @@ class ListingTest {
         VolumeFault fault = VolumeFault.of(kind, List.of(new ServerId("s1")), subject);
         return Listing.condition(
                 new VolumePolicy(3, 1),
-                new VolumeCondition(new VolumeId(1), 3, 3, 3, List.of(fault), Optional.empty()));
+                new VolumeCondition(
+                        new VolumeId(1),
+                        3,
+                        3,
+                        3,
+                        List.of(fault),
+                        Optional.empty(),
+                        Optional.empty()));
     }
 
     @Test

@@ -289,7 +289,8 @@ class ClusterRemediesTest extends Remedies {
                         IntStream.range(0, 250)
                                 .mapToObj(i -> new Command.WantedSnapshot("db", "s" + i))
                                 .toList(),
-                        0));
+                        0,
+                        false));
         fireSchedule();
         Advice advice =
                 finding(line, "was not taken")
