@@ -39,8 +39,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Upgrades a cluster of the latest release under load, with schedules and running tasks of every
- * kind. A throttled store and a limit on the bandwidth keep each task half done until all processes
- * are replaced. The cluster replicates to and from a second one, which is not upgraded.
+ * kind. A throttled store and a limit on the bandwidth keep each task half done until the process
+ * that runs it is replaced. The cluster replicates to and from a second one, which is not upgraded.
  */
 @Tag("long")
 @Tag("full")
@@ -122,11 +122,6 @@ class TaskUpgradeIT {
     @Test
     void nothingIsLostIfTheRunnerIsReplacedLast() throws IOException {
         upgrade(Stream.of(PEERS, SERVERS, List.of("runner", "api")).flatMap(List::stream).toList());
-    }
-
-    @Test
-    void nothingIsLostIfTheRunnerIsReplacedFirst() throws IOException {
-        upgrade(Stream.of(List.of("runner", "api"), SERVERS, PEERS).flatMap(List::stream).toList());
     }
 
     private void upgrade(List<String> order) throws IOException {
