@@ -1,6 +1,7 @@
 package io.ashlar.metadata.codec;
 
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.proto.Requests;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -66,9 +67,16 @@ public final class MarkCodec {
         return Requests.Trailer.newBuilder().setAddressee(peer).build().toByteArray();
     }
 
-    /** Returns the bytes to append to a request whose sender accepts abridged views. */
-    public static byte[] acceptingAbridgedViews() {
-        return Requests.Trailer.newBuilder().setAbridgedViews(true).build().toByteArray();
+    /**
+     * Returns the bytes to append to a request, which tell its sender's release, and whether it
+     * accepts abridged views.
+     */
+    public static byte[] ofSender(boolean abridgedViews) {
+        return Requests.Trailer.newBuilder()
+                .setClientLevel(ClusterVersion.LATEST.level())
+                .setAbridgedViews(abridgedViews)
+                .build()
+                .toByteArray();
     }
 
     /** Whether a request's sender accepts abridged views. */

@@ -81,7 +81,7 @@ public final class RaftMetadataClient implements MetadataClient {
     private final RequestBatcher<Command> writes = new RequestBatcher<>(this::write);
     private final RequestBatcher<Ask> reads = new RequestBatcher<>(this::readAll);
     private volatile Optional<Meter> requests = Optional.empty();
-    private volatile ByteString trailer = ByteString.EMPTY;
+    private volatile ByteString trailer = ByteString.copyFrom(MarkCodec.ofSender(false));
 
     /** Creates a client without TLS. */
     public RaftMetadataClient(List<HostPort> peers, Duration limit) {
@@ -152,7 +152,7 @@ public final class RaftMetadataClient implements MetadataClient {
 
     /** Makes this client ask for {@link AbridgedViews} from now on, and returns it. */
     public RaftMetadataClient abridgingViews() {
-        trailer = ByteString.copyFrom(MarkCodec.acceptingAbridgedViews());
+        trailer = ByteString.copyFrom(MarkCodec.ofSender(true));
         return this;
     }
 

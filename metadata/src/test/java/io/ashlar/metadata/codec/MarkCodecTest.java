@@ -36,6 +36,12 @@ class MarkCodecTest {
     }
 
     @Test
+    void theSendersLevelHasItsGoldenBytes() {
+        assertEquals("d83e11", HexFormat.of().formatHex(MarkCodec.ofSender(false)));
+        assertEquals("d03e01d83e11", HexFormat.of().formatHex(MarkCodec.ofSender(true)));
+    }
+
+    @Test
     void leavesTheMessageBeforeItAsItIs() {
         List<Ask> asks = List.of(new Ask.Of(new Query.ListServers()));
         byte[] plain = BatchCodec.ofAsks(asks);
