@@ -19,7 +19,7 @@ public record HealthStatus(Shortage shortage, ClusterHealth health, HostHealth h
         Shortage shortage = Shortage.of(tables, health.missingDevices());
         return new HealthStatus(
                 shortage,
-                new ClusterHealth(health, shortage.degraded(), shortage.unavailable()),
+                new ClusterHealth(health, shortage.fewestCopies()),
                 new HostHealth(tables, group.view()));
     }
 

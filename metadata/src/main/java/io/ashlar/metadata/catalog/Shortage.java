@@ -21,11 +21,10 @@ import java.util.Set;
  *
  * @param extents the number of extents with fewer reachable in-sync mirrors than required
  * @param moving the number of extents with a mirror that is being replaced or moved
- * @param degraded the volumes that have an extent with too few mirrors, including deleted volumes
- *     that are kept for clones
- * @param unavailable the volumes that have an extent without any reachable in-sync mirror
+ * @param fewestCopies the lowest number of such mirrors, for each volume that has an extent with
+ *     too few, including deleted volumes that are kept for clones
  */
-public record Shortage(int extents, int moving, Set<VolumeId> degraded, Set<VolumeId> unavailable) {
+public record Shortage(int extents, int moving, Map<VolumeId, Integer> fewestCopies) {
 
     /**
      * Computes the counts.
@@ -54,14 +53,17 @@ public record Shortage(int extents, int moving, Set<VolumeId> degraded, Set<Volu
                 count.add(at.volume(), at.wanted() - mirrors, at.wanted());
             }
         });
-        return new Shortage(count.extents, count.moving, count.degraded, count.unavailable);
+        return new Shortage(count.extents, count.moving, count.fewestCopies);
+    }
+
+    public Set<VolumeId> degraded() {
+        return fewestCopies.keySet();
     }
 
     private static final class Count {
         int extents;
         int moving;
-        final Set<VolumeId> degraded = new HashSet<>();
-        final Set<VolumeId> unavailable = new HashSet<>();
+        final Map<VolumeId, Integer> fewestCopies = new HashMap<>();
 
         /** The temporary volumes of drills, whose loss harms no user. */
         private final Set<VolumeId> ignored;
@@ -83,10 +85,7 @@ public record Shortage(int extents, int moving, Set<VolumeId> degraded, Set<Volu
             }
             if (available < wanted) {
                 extents++;
-                degraded.add(volume);
-            }
-            if (available == 0) {
-                unavailable.add(volume);
+                fewestCopies.merge(volume, available, Math::min);
             }
         }
     }

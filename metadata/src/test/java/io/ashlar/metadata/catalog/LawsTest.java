@@ -88,8 +88,7 @@ class LawsTest {
     private static Shortage shortage(TablesView tables, Availability reach) {
         int moving = 0;
         int extents = 0;
-        Set<VolumeId> degraded = new HashSet<>();
-        Set<VolumeId> unavailable = new HashSet<>();
+        Map<VolumeId, Integer> fewestCopies = new HashMap<>();
         for (ExtentRow row : tables.extents().rows()) {
             VolumeRow volume = tables.volumes().get(row.volume()).orElseThrow();
             int wanted = volume.policy().mirrors();
@@ -102,13 +101,10 @@ class LawsTest {
             extents += there < wanted ? 1 : 0;
             moving += row.retiring().isEmpty() && row.mirrors().size() == wanted ? 0 : 1;
             if (there < wanted) {
-                degraded.add(volume.id());
-            }
-            if (there == 0) {
-                unavailable.add(volume.id());
+                fewestCopies.merge(volume.id(), (int) there, Math::min);
             }
         }
-        return new Shortage(extents, moving, degraded, unavailable);
+        return new Shortage(extents, moving, fewestCopies);
     }
 
     @ParameterizedTest

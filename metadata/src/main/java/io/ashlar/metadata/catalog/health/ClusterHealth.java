@@ -21,6 +21,7 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -57,7 +58,7 @@ public final class ClusterHealth {
     private final Health health;
     private final TablesView tables;
     private final Set<VolumeId> degradedIds;
-    private final Set<VolumeId> withoutMirror;
+    private final Map<VolumeId, Integer> fewestCopies;
 
     /** The volumes with a suspect or damaged mirror, or one on a hung device. */
     private final Set<VolumeId> affected = new HashSet<>();
@@ -76,14 +77,14 @@ public final class ClusterHealth {
     /**
      * Examines the cluster.
      *
-     * @param lacking the volumes with too few reachable in-sync mirrors, according to the indexes
-     * @param withoutMirror those among them with an extent that has none
+     * @param fewestCopies the lowest number of reachable in-sync mirrors of each volume that has
+     *     too few, according to the indexes
      */
-    public ClusterHealth(Health health, Set<VolumeId> lacking, Set<VolumeId> withoutMirror) {
+    public ClusterHealth(Health health, Map<VolumeId, Integer> fewestCopies) {
         this.health = health;
         this.tables = health.tables;
-        this.degradedIds = new HashSet<>(lacking);
-        this.withoutMirror = withoutMirror;
+        this.degradedIds = new HashSet<>(fewestCopies.keySet());
+        this.fewestCopies = fewestCopies;
         this.keyUse = KeyUse.of(tables);
         this.hasFullFileSystem = !health.leader.avoided().fullDevices().isEmpty();
         Stream.concat(health.states.suspectExtents(), health.states.extentsWithBadBlocks())
@@ -116,7 +117,7 @@ public final class ClusterHealth {
         candidates.addAll(affected);
         candidates.addAll(onFullDevice);
         candidates.addAll(unsettled);
-        if (!withoutMirror.isEmpty()) { // any clone may read from one of these through its parent
+        if (fewestCopies.containsValue(0)) { // any clone may read from such a volume
             tables.table(Schema.CLONES).scan((_, clone) -> candidates.add(clone));
         }
         return candidates;
@@ -145,15 +146,16 @@ public final class ClusterHealth {
         if (degradedIds.contains(id)) {
             degraded.add(volume);
         }
+        int copies = fewestCopies.getOrDefault(id, volume.policy().mirrors());
+        int minimum = volume.policy().minCopies();
         // During a move, a volume may have enough mirrors, but on too few servers.
+        boolean mayWait = copies < minimum || (minimum > 1 && unsettled.contains(id));
         boolean incomplete = degradedIds.contains(id) || unsettled.contains(id);
-        if (withoutMirror.contains(id)
-                || isOut(health.parents.of(volume))
-                || isOut(health.keys.of(volume))) {
+        if (copies == 0 || isOut(health.parents.of(volume)) || isOut(health.keys.of(volume))) {
             unavailable.add(volume);
         } else if (affected.contains(id)
-                || (onFullDevice.contains(id) && hasFullFileSystem)
-                || (incomplete && (volume.policy().minCopies() > 1 || onFullDevice.contains(id)))) {
+                || mayWait
+                || (onFullDevice.contains(id) && (hasFullFileSystem || incomplete))) {
             count(volume, health.of(volume));
         } else if (onFullDevice.contains(id)
                 && volume.live()
