@@ -508,7 +508,7 @@ groups:
     annotations:
       summary: "API instance {{ $labels.instance }} does not answer"
       description: Volumes keep serving I/O. Restart the instance.
-      command: systemctl status ashlar-api
+      command: systemctl status ashlar-agent ashlar-api
   - alert: AshlarApiFails
     # A few requests may fail during an election of the metadata group.
     expr: >-

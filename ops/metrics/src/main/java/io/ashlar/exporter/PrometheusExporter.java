@@ -8,12 +8,14 @@ import io.prometheus.metrics.exporter.httpserver.HTTPServer;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import javax.management.MalformedObjectNameException;
 
 /**
@@ -30,19 +32,23 @@ public final class PrometheusExporter implements Exporter {
     public PrometheusExporter() {}
 
     @Override
-    public Export serve(InetSocketAddress address, Runnable fill) throws IOException {
-        return serve(address, fill, () -> true, Readiness.ALWAYS);
-    }
-
-    @Override
     public Export serve(
-            InetSocketAddress address, Runnable fill, BooleanSupplier started, Readiness readiness)
+            InetSocketAddress address,
+            Runnable fill,
+            BooleanSupplier started,
+            Readiness readiness,
+            Predicate<String> shown)
             throws IOException {
         PrometheusRegistry registry = new PrometheusRegistry();
         MultiCollector all =
                 () -> {
                     fill.run();
-                    return ConventionalNames.addTo(collectors().scrape());
+                    return ConventionalNames.addTo(
+                            new MetricSnapshots(
+                                    collectors().scrape().stream()
+                                            .filter(metric ->
+                                                    shown.test(metric.getMetadata().getName()))
+                                            .toList()));
                 };
         registry.register(all);
         HTTPServer server =

@@ -10,7 +10,6 @@ import io.ashlar.ops.systemd.UnitState;
 import io.ashlar.ops.systemd.Units;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 
 /** Controls the units of a member through its agent. Only members may do that. */
 public record RemoteUnits(AgentClient client, Machine member) implements Units {
@@ -18,23 +17,21 @@ public record RemoteUnits(AgentClient client, Machine member) implements Units {
     private static final String CHECK = "/unit-check";
 
     /**
-     * Adds the routes that pass these requests on to the agent's own machine.
-     *
-     * @param mistakes checks a unit's configuration. A unit with a mistake is not restarted,
-     *     whoever asks.
+     * Adds the routes that pass these requests on to the agent's own machine. A unit with a mistake
+     * in its configuration is not restarted, whoever asks.
      */
-    public static void serve(Agent agent, Units local, Function<Unit, List<String>> mistakes) {
+    public static void serve(Agent agent, Units local) {
         agent.route(
                 CHECK,
                 Machine.Role.MEMBER,
-                (_, fields) -> Map.of("mistakes", String.join("\n", mistakes.apply(unit(fields)))));
+                (_, fields) -> Map.of("mistakes", String.join("\n", local.mistakes(unit(fields)))));
         agent.route(
                 PATH,
                 Machine.Role.MEMBER,
                 (_, fields) -> {
                     Action action = Action.valueOf(Fields.get(fields, "action"));
                     List<String> refused =
-                            action == Action.RESTART ? mistakes.apply(unit(fields)) : List.of();
+                            action == Action.RESTART ? local.mistakes(unit(fields)) : List.of();
                     if (!refused.isEmpty()) {
                         throw new StorageException(ErrorCode.INVALID, String.join("; ", refused));
                     }

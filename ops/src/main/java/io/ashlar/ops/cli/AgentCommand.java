@@ -5,15 +5,19 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.agent.Agent;
 import io.ashlar.ops.agent.MachineNvmeKey;
+import io.ashlar.ops.agent.MachineUnits;
 import io.ashlar.ops.agent.RemoteUnits;
+import io.ashlar.ops.cli.config.CheckedOptions;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.daemon.Daemon;
 import io.ashlar.ops.daemon.HangupSignal;
 import io.ashlar.ops.machine.setup.JoinCheck;
 import io.ashlar.ops.systemd.ControlSocket;
+import io.ashlar.ops.systemd.Unit;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -22,9 +26,9 @@ import picocli.CommandLine.Option;
         name = "agent",
         description = {
             "Renews this machine's certificate, and keeps its list of machines current.",
-            "On a member, it also lets other machines join."
+            "On a member, it also lets other machines join, and can run the runner and the API."
         })
-final class AgentCommand implements Runnable {
+final class AgentCommand implements Runnable, CheckedOptions {
 
     private final Session session;
 
@@ -43,6 +47,18 @@ final class AgentCommand implements Runnable {
     private Optional<Path> directory = Optional.empty();
 
     @Option(
+            names = "--runner",
+            paramLabel = "FILE",
+            description = "Runs a runner in this process, with this configuration file.")
+    private Optional<Path> runner = Optional.empty();
+
+    @Option(
+            names = "--api",
+            paramLabel = "FILE",
+            description = "Runs an API instance in this process, with this configuration file.")
+    private Optional<Path> api = Optional.empty();
+
+    @Option(
             names = "--ready-file",
             paramLabel = "FILE",
             description = "A file to write once the agent has started.")
@@ -52,9 +68,20 @@ final class AgentCommand implements Runnable {
         this.session = session;
     }
 
+    /** The agent starts in spite of these, because the machine's certificate depends on it. */
+    @Override
+    public List<Refusal> refusals() {
+        return Stream.concat(refusals("runner", runner), refusals("api", api)).toList();
+    }
+
+    private static Stream<Refusal> refusals(String daemon, Optional<Path> config) {
+        return config.stream()
+                .flatMap(file -> Ashlar.mistakes(daemon, file).stream())
+                .map(mistake -> new Refusal(Optional.of(daemon), mistake));
+    }
+
     @Override
     public void run() {
-        HangupSignal.reads(List.of());
         Path path =
                 directory
                         .or(session::tlsDirectory)
@@ -62,15 +89,30 @@ final class AgentCommand implements Runnable {
                                 new StorageException(
                                         ErrorCode.INVALID,
                                         "the agent needs a TLS directory: add --tls DIR"));
+        MachineUnits units = new MachineUnits(ControlSocket.forAgentOf(path), Ashlar::mistakes);
+        HangupSignal.reads(units::reloadables);
         Agent agent = new Agent(path, () -> Ashlar.connect(session.namedGroup(), session.tls()));
-        RemoteUnits.serve(
-                agent, ControlSocket.forAgentOf(path), unit -> Ashlar.mistakes(unit.command()));
+        RemoteUnits.serve(agent, units);
         agent.routeBeforeJoin(
                 JoinCheck.PATH,
                 (role, fields) ->
                         JoinCheck.answer(agent.metadata(), agent.self().name(), role, fields));
         MachineNvmeKey.addTo(agent);
+        // Before the agent listens, so that no request for these daemons goes to systemd.
+        runner.ifPresent(file -> host(units, Unit.RUNNER, file));
+        api.ifPresent(file -> host(units, Unit.API, file));
         agent.start(listen);
-        Daemon.serve("agent " + agent.self().name(), readyFile, agent);
+        Daemon.serve(
+                "agent " + agent.self().name(),
+                readyFile,
+                () -> {
+                    agent.close();
+                    units.close();
+                });
+    }
+
+    /** Each start reads the file again. */
+    private static void host(MachineUnits units, Unit unit, Path file) {
+        units.host(unit, lifecycle -> Ashlar.configured(unit.command(), file).run(lifecycle));
     }
 }

@@ -16,7 +16,7 @@ import io.ashlar.ops.backup.store.StoreLocation;
 import io.ashlar.ops.cli.config.CheckedOptions;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.daemon.CertificateReporter;
-import io.ashlar.ops.daemon.HangupSignal;
+import io.ashlar.ops.daemon.Lifecycle;
 import io.ashlar.ops.daemon.Scraped;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,7 +38,10 @@ import picocli.CommandLine.Option;
             "Serves the management API, and the web console behind its tokens.",
             "An instance keeps no state, so any number of them can run."
         })
-final class ApiCommand implements Runnable, CheckedOptions {
+final class ApiCommand implements HostableCommand, CheckedOptions {
+
+    private static final Pattern OWN_METRICS =
+            Pattern.compile("^(?!ashlar_)|^ashlar_(api|certificate)_");
 
     private final Session session;
 
@@ -113,7 +117,7 @@ final class ApiCommand implements Runnable, CheckedOptions {
     }
 
     @Override
-    public void run() {
+    public void run(Lifecycle lifecycle) {
         requireAccepted();
         Optional<ServerCertificate> https =
                 certificate.map(file -> new ServerCertificate(file, key.orElseThrow()));
@@ -122,8 +126,8 @@ final class ApiCommand implements Runnable, CheckedOptions {
         masterKey.ifPresent(MasterKeys::open);
         backupKey.ifPresent(BackupKey::read);
         ApiSettings settings = new ApiSettings(masterKey, namedStores(), backupKey);
-        HangupSignal.reads(Stream.<Reloadable>concat(https.stream(), tls.stream()).toList());
-        Scraped endpoint = new Scraped(metrics);
+        lifecycle.reloads(Stream.<Reloadable>concat(https.stream(), tls.stream()).toList());
+        Scraped endpoint = new Scraped(metrics, OWN_METRICS.asPredicate(), lifecycle);
         ApiServer api =
                 ApiServer.start(listen.orElseThrow(), https, settings, session.group(), tls);
         CertificateReporter.during(

@@ -147,20 +147,28 @@ public final class Ashlar {
 
     /** Returns why a daemon of this machine would refuse its configuration file, if it has one. */
     static List<String> mistakes(String daemon) {
-        PrintWriter silent = new PrintWriter(Writer.nullWriter());
+        Path file = configFile(System.getenv()).resolveSibling(daemon + ".conf");
+        return Files.exists(file) ? mistakes(daemon, file) : List.of();
+    }
+
+    static List<String> mistakes(String daemon, Path file) {
         try {
-            Map<String, String> environment = environment();
-            Path file = configFile(environment).resolveSibling(daemon + ".conf");
-            return Files.exists(file)
-                    ? OptionsFile.read(file)
-                            .mistakes(
-                                    commandLine(
-                                            Ashlar::connect, environment, silent, silent, daemon),
-                                    daemon)
-                    : List.of();
+            return OptionsFile.read(file).mistakes(silentCommandLine(daemon), daemon);
         } catch (StorageException e) {
             return List.of(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Returns the command that {@code ashlar DAEMON --config FILE} would run. */
+    static HostableCommand configured(String daemon, Path file) {
+        CommandLine ashlar = silentCommandLine(daemon);
+        ashlar.parseArgs(OptionsFile.expand(ashlar, daemon, ConfigOption.NAME + "=" + file));
+        return (HostableCommand) OptionsFile.command(ashlar, daemon).userObject();
+    }
+
+    private static CommandLine silentCommandLine(String daemon) {
+        PrintWriter silent = new PrintWriter(Writer.nullWriter());
+        return commandLine(Ashlar::connect, environment(), silent, silent, daemon);
     }
 
     /** Runs one command, after adding the options from its {@code --config} file. */

@@ -8,7 +8,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.daemon.CertificateReporter;
-import io.ashlar.ops.daemon.HangupSignal;
+import io.ashlar.ops.daemon.Lifecycle;
 import io.ashlar.ops.daemon.Scraped;
 import io.ashlar.ops.runner.Runner;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
             "Runs scheduled backups, at most two at a time, and pulls replicas from remotes.",
             "Each runner must reach the stores of all schedules."
         })
-final class RunnerCommand implements Runnable {
+final class RunnerCommand implements HostableCommand {
     static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
     private final Session session;
@@ -55,16 +55,18 @@ final class RunnerCommand implements Runnable {
     }
 
     @Override
-    public void run() {
+    public void run(Lifecycle lifecycle) {
         Optional<TlsFiles> tls = session.tls();
-        HangupSignal.reads(tls.stream().toList());
-        Scraped endpoint = new Scraped(metrics);
+        lifecycle.reloads(tls.stream().toList());
+        Scraped endpoint =
+                new Scraped(metrics, metric -> !metric.startsWith("ashlar_api_"), lifecycle);
         String chosen = name.orElseGet(RunnerCommand::hostName);
         Optional<Runner> registered =
                 endpoint.start(
                         "the metadata group has not registered the runner",
                         () -> register(chosen, tls));
         if (registered.isEmpty()) {
+            endpoint.close();
             return;
         }
         Runner runner = registered.get();

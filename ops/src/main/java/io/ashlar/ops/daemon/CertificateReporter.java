@@ -16,11 +16,14 @@ import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.work.PeriodicTask;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,10 +42,16 @@ public final class CertificateReporter {
             @Meaning("When the certificate in use expires, in seconds since 1970.")
                     long expiryTimestampSeconds) {}
 
+    /** The roles of one process share their metrics, because they may use the same files. */
+    private static final Metrics METRICS = new Metrics();
+
+    private static final Instances<Reading> READINGS =
+            new Instances<>(METRICS, "certificate", Reading.class);
+    private static final Map<DaemonName, List<CertificateExpiry>> SHOWN = new HashMap<>();
+
     private final DaemonName daemon;
     private final Supplier<List<CertificateExpiry>> inUse;
     private final Supplier<MetadataClient> connect;
-    private final Instances<Reading> readings;
     private final Backoff backoff = new Backoff(POLL, CertificateRow.REPORT_INTERVAL);
     private List<CertificateExpiry> seen = List.of();
     private long nextReportAt;
@@ -50,12 +59,10 @@ public final class CertificateReporter {
     CertificateReporter(
             DaemonName daemon,
             Supplier<List<CertificateExpiry>> inUse,
-            Supplier<MetadataClient> connect,
-            Metrics metrics) {
+            Supplier<MetadataClient> connect) {
         this.daemon = daemon;
         this.inUse = inUse;
         this.connect = connect;
-        this.readings = new Instances<>(metrics, "certificate", Reading.class);
     }
 
     /** Runs a daemon, and reports its certificates, if it has any, until the daemon returns. */
@@ -69,34 +76,43 @@ public final class CertificateReporter {
             serve.run();
             return;
         }
-        try (Metrics metrics = new Metrics()) {
-            CertificateReporter reporter =
-                    new CertificateReporter(
-                            daemon,
-                            () ->
-                                    Stream.concat(
-                                                    tls.stream()
-                                                            .flatMap(files ->
-                                                                    files.expiries().stream()),
-                                                    https
-                                                            .flatMap(ServerCertificate::expiry)
-                                                            .stream())
-                                            .distinct()
-                                            .toList(),
-                            () ->
-                                    new RaftMetadataClient(
-                                            group, RaftMetadataClient.DEFAULT_LIMIT, tls),
-                            metrics);
-            Runnable step =
-                    () -> {
-                        metrics.export();
-                        reporter.poll(System.nanoTime());
-                    };
-            try (PeriodicTask reports = PeriodicTask.every("report the certificates", POLL, step)) {
-                reports.start();
-                serve.run();
-            }
+        CertificateReporter reporter =
+                new CertificateReporter(
+                        daemon,
+                        () ->
+                                Stream.concat(
+                                                tls.stream()
+                                                        .flatMap(
+                                                                files -> files.expiries().stream()),
+                                                https.flatMap(ServerCertificate::expiry).stream())
+                                        .distinct()
+                                        .toList(),
+                        () -> new RaftMetadataClient(group, RaftMetadataClient.DEFAULT_LIMIT, tls));
+        Runnable step =
+                () -> {
+                    METRICS.export();
+                    reporter.poll(System.nanoTime());
+                };
+        try (PeriodicTask reports = PeriodicTask.every("report the certificates", POLL, step)) {
+            reports.start();
+            serve.run();
+        } finally {
+            show(daemon, List.of());
         }
+    }
+
+    private static synchronized void show(DaemonName daemon, List<CertificateExpiry> certificates) {
+        SHOWN.put(daemon, certificates);
+        READINGS.update(
+                SHOWN.values().stream()
+                        .flatMap(List::stream)
+                        .collect(
+                                Collectors.toMap(
+                                        CertificateExpiry::file,
+                                        one -> new Reading(one.atMillis() / 1000),
+                                        BinaryOperator.minBy(
+                                                Comparator.comparingLong(
+                                                        Reading::expiryTimestampSeconds)))));
     }
 
     /** Reports if the certificates have changed or a report is due. The clock is monotonic. */
@@ -106,9 +122,7 @@ public final class CertificateReporter {
             seen = current;
             nextReportAt = nowNanos;
             backoff.reset();
-            Map<String, Reading> byFile = new HashMap<>();
-            current.forEach(one -> byFile.put(one.file(), new Reading(one.atMillis() / 1000)));
-            readings.update(byFile);
+            show(daemon, current);
         }
         if (nowNanos - nextReportAt >= 0) {
             nextReportAt = nowNanos + report(current).toNanos();

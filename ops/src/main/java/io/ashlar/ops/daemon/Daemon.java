@@ -31,7 +31,7 @@ public final class Daemon {
      * @throws StorageException {@code IO} if the ready file cannot be written; the part is closed
      */
     public static void serve(String name, Optional<Path> readyFile, AutoCloseable part) {
-        serve(name, readyFile, part, () -> {});
+        serve(name, readyFile, part, Lifecycle.OWN_PROCESS, () -> {});
     }
 
     /**
@@ -39,14 +39,18 @@ public final class Daemon {
      * That is for work that must not delay the announcement.
      */
     static void serve(
-            String name, Optional<Path> readyFile, AutoCloseable part, Runnable afterwards) {
+            String name,
+            Optional<Path> readyFile,
+            AutoCloseable part,
+            Lifecycle lifecycle,
+            Runnable afterwards) {
         CountDownLatch closed = new CountDownLatch(1);
         Runnable closing = () -> close(name, part, closed);
         Thread hook = new Thread(closing, "shutdown");
         Runtime.getRuntime().addShutdownHook(hook);
         try {
             readyFile.ifPresent(Daemon::announce);
-            ServiceManager.ready();
+            lifecycle.ready();
             LOG.info("{} serves", name);
             afterwards.run();
             closed.await();

@@ -8,6 +8,7 @@ import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.util.List;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,8 +25,13 @@ public final class HangupSignal {
 
     /** Installs the handler, so that SIGHUP reloads these files instead of ending the process. */
     public static void reads(List<? extends Reloadable> files) {
+        reads(() -> files);
+    }
+
+    /** For a process whose files change while it runs. */
+    public static void reads(Supplier<List<? extends Reloadable>> files) {
         try {
-            handle(() -> readAgain(files));
+            handle(() -> readAgain(files.get()));
         } catch (ReflectiveOperationException e) {
             LOG.warn(
                     "cannot handle SIGHUP, so it will terminate this process instead of reloading"

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.management.MBeanServerFactory;
 
@@ -22,6 +23,8 @@ public final class Scraped {
     private record Listener(Exporter exporter, Export scrapes) {}
 
     private final Optional<HostPort> address;
+    private final Predicate<String> own;
+    private final Lifecycle lifecycle;
     private volatile Optional<Listener> listener = Optional.empty();
     private volatile Readiness readiness = Readiness.ALWAYS;
 
@@ -36,7 +39,14 @@ public final class Scraped {
      * detect whether a Java agent has started JMX.
      */
     public Scraped(Optional<HostPort> address) {
+        this(address, _ -> true, Lifecycle.OWN_PROCESS);
+    }
+
+    /** For a daemon that may share its process: serves the metrics whose names are {@code own}. */
+    public Scraped(Optional<HostPort> address, Predicate<String> own, Lifecycle lifecycle) {
         this.address = address;
+        this.own = own;
+        this.lifecycle = lifecycle;
     }
 
     /**
@@ -52,7 +62,7 @@ public final class Scraped {
         try {
             return daemon.get();
         } catch (RuntimeException e) {
-            listener.ifPresent(open -> open.scrapes().close());
+            close();
             throw e;
         }
     }
@@ -89,13 +99,19 @@ public final class Scraped {
                 name,
                 readyFile,
                 () -> {
-                    listener.ifPresent(open -> open.scrapes().close());
+                    close();
                     part.close();
                 },
+                lifecycle,
                 () -> {
                     export.run();
                     listener.ifPresent(open -> open.exporter().prepare());
                 });
+    }
+
+    /** Closes the endpoint of a daemon that will not {@link #serve}. */
+    public void close() {
+        listener.ifPresent(open -> open.scrapes().close());
     }
 
     private void listen() {
@@ -120,7 +136,8 @@ public final class Scraped {
                     address.resolve(),
                     () -> registerMetrics.ifPresent(Runnable::run),
                     () -> registerMetrics.isPresent(),
-                    () -> readiness.obstacle());
+                    () -> readiness.obstacle(),
+                    own);
         } catch (IOException e) {
             throw new StorageException(
                     ErrorCode.IN_USE,

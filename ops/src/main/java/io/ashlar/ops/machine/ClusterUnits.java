@@ -83,14 +83,20 @@ public final class ClusterUnits {
                                 .stream()
                                 .map(mistake ->
                                         "on machine '%s', %s".formatted(one.machine, mistake)))
+                .distinct()
                 .toList();
     }
 
-    /** Returns when a new process serves. */
+    /**
+     * Returns when a new process serves. Daemons that share the agent's process restart together,
+     * so one that has restarted since this command began is only awaited.
+     */
     void restart(Instance daemon) {
         progress.accept("restarting " + daemon);
-        String before = request(Action.SHOW, daemon).invocation();
-        request(Action.RESTART, daemon);
+        String before = daemon.initial.invocation();
+        if (request(Action.SHOW, daemon).invocation().equals(before)) {
+            request(Action.RESTART, daemon);
+        }
         await(daemon, state -> state.serving() && !state.invocation().equals(before));
     }
 
@@ -104,7 +110,7 @@ public final class ClusterUnits {
         request(Action.STOP, daemon);
     }
 
-    /** Polls through failures, because a package upgrade also restarts the machine's agent. */
+    /** Polls through failures, because the machine's agent may restart too. */
     UnitState await(Instance daemon, Predicate<UnitState> done) {
         Polling polling = new Polling();
         while (true) {
@@ -115,7 +121,7 @@ public final class ClusterUnits {
             if (polling.exceeds(timeout)) {
                 throw new StorageException(
                         ErrorCode.UNAVAILABLE,
-                        "%s is still %s after %d s: see 'journalctl -u %s' there"
+                        "%s is still %s after %d s: see 'journalctl -u %s -u ashlar-agent' there"
                                 .formatted(
                                         daemon,
                                         state.activeState(),

@@ -16,10 +16,12 @@ import io.ashlar.ops.report.Warning;
 import io.ashlar.ops.systemd.Unit;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Restarts the running daemons one at a time, in the order of an upgrade. The next one follows only
@@ -62,8 +64,10 @@ public final class RollingRestart {
             awaitPeers();
         }
         running(Unit.SERVER).forEach(this::restartServer);
-        running(Unit.RUNNER).forEach(units::restart);
-        running(Unit.API).forEach(units::restart);
+        // One machine at a time, because its runner and its API may be one process.
+        Stream.concat(running(Unit.RUNNER).stream(), running(Unit.API).stream())
+                .sorted(Comparator.comparing(Instance::machine))
+                .forEach(units::restart);
         return warnings;
     }
 

@@ -91,6 +91,24 @@ class LauncherTest {
     }
 
     @Test
+    void anAgentWithARunnerOrAnApiHasTheHeapsOfBoth() throws Exception {
+        Path launcher = installDistribution();
+        Map<String, String> memory = Map.of("ASHLAR_MEMORY_MIB", "8192");
+        Path file = Files.writeString(scratch.resolve("agent.conf"), "#api = api.conf\n");
+        List<String> configured = List.of("agent", "--config", file.toString());
+        assertTrue(start(launcher, configured, memory, 0).contains("-Xmx128m"));
+
+        Files.writeString(file, "api = api.conf\n");
+        for (List<String> agent :
+                List.of(
+                        configured,
+                        List.of("agent", "--config=" + file),
+                        List.of("agent", "--runner", "runner.conf"))) {
+            assertTrue(start(launcher, agent, memory, 0).contains("-Xmx4096m"), agent::toString);
+        }
+    }
+
+    @Test
     void onlyDaemonsGetTheOptionsOfDaemons() throws Exception {
         Path launcher = installDistribution();
         List<String> common = new ArrayList<>();

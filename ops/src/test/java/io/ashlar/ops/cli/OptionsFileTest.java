@@ -127,6 +127,21 @@ class OptionsFileTest {
     }
 
     @Test
+    void theCheckOfAnAgentIncludesTheFilesThatItNames() throws IOException {
+        Path api = file("api.conf", "listen = 192.0.2.1:10881\n");
+        Path runner = scratch.resolve("runner.conf");
+        Path agent = file("agent.conf", "runner = " + runner + "\napi = " + api + "\n");
+
+        assertEquals(1, run("config", "check", agent.toString()));
+        assertTrue(out.toString().contains(runner.toString()), out::toString);
+        assertTrue(out.toString().contains("api.conf: line 1 "), out::toString);
+
+        file("runner.conf", "name = r1\n");
+        file("api.conf", "listen = 127.0.0.1:10881\n");
+        assertEquals(0, run("config", "check", agent.toString()), out::toString);
+    }
+
+    @Test
     void theExamplesHaveEveryOption() throws IOException {
         List<String> commands = List.of("server", "metadata", "attach", "runner", "api");
         for (String command : commands) {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.metrics.Metrics;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
@@ -31,8 +30,7 @@ class CertificateReporterTest {
                             List.of(
                                     new CertificateExpiry(
                                             "/cert.pem", false, TimeUnit.DAYS.toMillis(validDays))),
-                    this::connect,
-                    new Metrics());
+                    this::connect);
 
     private MetadataClient connect() {
         attempts++;

@@ -146,6 +146,20 @@ class ClusterUnitsTest {
     }
 
     @Test
+    void restartsTheProcessOfARunnerAndAnApiOnceAndAwaitsBoth() {
+        after.put(
+                "RESTART RUNNER server-1",
+                () -> states.put("API server-1", new UnitState("active", "second", true)));
+        after.put(
+                "RESTART RUNNER server-2",
+                () -> states.put("API server-2", new UnitState("activating", "second", true)));
+        assertFails("ashlar-api on server-2 is still activating", this::restart);
+        assertEquals(
+                List.of("RESTART RUNNER server-1", "RESTART RUNNER server-2"),
+                steps.subList(6, steps.size()));
+    }
+
+    @Test
     void restartsNothingWhileAnythingIsDownOrNotUnderControl() {
         thirdPeer = peer(3, PeerState.Role.SILENT, 0);
         assertFails("host-3:6000", this::restart);

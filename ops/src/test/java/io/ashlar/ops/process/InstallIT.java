@@ -32,6 +32,9 @@ class InstallIT {
     private static final String READ_MARKER =
             "data = b'%s' * 32768; assert h.pread(len(data), 0) == data".formatted(MARKER);
     private static final int WRITES = 100;
+    private static final String COUNT_JVMS = "grep -sx java /proc/[0-9]*/comm | wc -l";
+    private static final String API_HEALTH =
+            "curl -fsS --noproxy '*' --cacert %s/ca.pem https://10.0.0.%d:10881/healthz";
 
     @TempDir private Path scratch;
 
@@ -50,6 +53,7 @@ class InstallIT {
             assertAll(
                     () -> assertEquals(Set.of(), listeningPorts(cluster.machines, HOST)),
                     () -> List.of(1, 2, 3).forEach(member -> refusesStrangers(cluster, member)),
+                    () -> assertEquals("3\n", cluster.machines.run(1, COUNT_JVMS)),
                     () -> sendsNoPlainData(cluster),
                     () -> replacesTheFirstMachine(cluster));
         }
@@ -66,6 +70,84 @@ class InstallIT {
             machines.runBeside("! grep -r " + MARKER + " " + scratch.resolve("s3"));
             assertAll(() -> survivesAnUpgradeAndAPurge(cluster), () -> restoresFromTheKit(cluster));
         }
+    }
+
+    @Test
+    void aMachineOfTheLastReleaseKeepsItsUnitsUntilTheyAreMerged() {
+        String merge = "/usr/lib/ashlar/bin/merge-daemons";
+        try (Machines machines = Machines.start("merge", 1)) {
+            machines.bring(1, DebianPackage.earlier());
+            machines.run(
+                    1, "apt install -y ./ashlar_*.deb && ashlar init --device /srv/disk1=1GiB");
+            changeRelease(machines, DebianPackage.current());
+            assertMatches("finalized", machines.run(1, "! " + merge));
+            changeRelease(machines, DebianPackage.earlier());
+            changeRelease(machines, DebianPackage.current());
+            machines.run(1, "ashlar cluster finalize");
+
+            String dropIn = "/usr/local/lib/systemd/system/ashlar-api.service.d/own.conf";
+            machines.run(
+                    1,
+                    "install -D <(echo -e '[Service]\\nNice=1') %s && systemctl daemon-reload"
+                            .formatted(dropIn));
+            assertMatches("own.conf customizes", machines.run(1, "! " + merge));
+            machines.run(
+                    1,
+                    "rm %s && systemctl daemon-reload && touch /etc/ashlar/runner.env"
+                            .formatted(dropIn));
+            assertMatches("runner.env exists", machines.run(1, "! " + merge));
+            machines.run(1, "mv /etc/ashlar/{runner,agent}.env && %1$s && %1$s".formatted(merge));
+
+            machines.run(1, "ashlar cluster restart --allow-no-spare");
+            neverRunsBothForms(machines);
+            reloadsAndChecksTheApi(machines);
+            machines.run(1, "ashlar cluster shutdown");
+            assertEquals(Set.of(10802), listeningPorts(machines, 1));
+            machines.run(1, "ashlar cluster start");
+            assertEquals("3\n", machines.run(1, COUNT_JVMS));
+            machines.runBeside(API_HEALTH.formatted(machines.file(1, "/var/lib/ashlar/tls"), 1));
+        }
+    }
+
+    private static void changeRelease(Machines machines, Path debian) {
+        machines.bring(1, debian);
+        machines.run(1, "dpkg --install ashlar_*.deb && systemctl start ashlar-agent");
+        machines.run(1, "ashlar cluster restart --allow-no-spare");
+        assertEquals("5\n", machines.run(1, COUNT_JVMS));
+    }
+
+    private static void neverRunsBothForms(Machines machines) {
+        machines.run(1, "systemctl start ashlar-runner ashlar-api");
+        assertEquals("3\n", machines.run(1, COUNT_JVMS));
+
+        machines.run(
+                1,
+                "systemctl stop ashlar-agent && systemctl start ashlar-runner && systemctl start ashlar-agent");
+        assertEquals("api\n", machines.run(1, "ls /run/ashlar-agent"));
+        machines.run(
+                1,
+                "systemctl stop ashlar-runner && systemctl restart ashlar-agent && ashlar cluster start");
+    }
+
+    private static void reloadsAndChecksTheApi(Machines machines) {
+        machines.run(1, "systemctl reload ashlar-agent");
+        Await.until(
+                "the API's certificate is reloaded",
+                LIMIT,
+                () -> machines.run(1, "journalctl --unit ashlar-agent --output cat"),
+                log ->
+                        log.lines().filter(line -> line.contains("SIGHUP: now in use")).count()
+                                == 2);
+
+        String started = "systemctl show --property InvocationID,Job ashlar-agent";
+        String before = machines.run(1, started);
+        machines.run(1, "echo 'colour = red' >>/etc/ashlar/api.conf");
+        assertMatches("api.conf: line", machines.run(1, "! dpkg --install ashlar_*.deb"));
+        assertMatches("api.conf: line", machines.run(1, "! ashlar cluster restart"));
+        assertEquals(before, machines.run(1, started));
+        machines.run(
+                1,
+                "sed -i /colour/d /etc/ashlar/api.conf && dpkg --configure ashlar && systemctl start ashlar-agent");
     }
 
     private void restoresFromTheKit(InstalledCluster cluster) throws IOException {
@@ -103,27 +185,33 @@ class InstallIT {
     private static void restartsAndShutsDown(InstalledCluster cluster) {
         Machines machines = cluster.machines;
         try (Writer writer = writer(cluster)) {
-            Set<String> before = daemons(machines);
+            Set<String> before = processes(machines, "agent,metadata,server");
             machines.run(1, "ashlar cluster restart");
             assertEquals(
-                    12, daemons(machines).stream().filter(one -> !before.contains(one)).count());
+                    9,
+                    processes(machines, "agent,metadata,server").stream()
+                            .filter(one -> !before.contains(one))
+                            .count());
             writer.awaitMore(WRITES, LIMIT);
             assertMatches("--force", machines.run(2, "! ashlar cluster shutdown"));
             assertEquals(0, writer.finish().get("lost").size());
         }
         machines.run(2, "until ashlar cluster shutdown; do ((++tries < 10)) || exit; done");
-        assertEquals(Set.of(), daemons(machines));
+        assertEquals(Set.of(), processes(machines, "metadata,server,runner,api"));
+        assertEquals(Set.of(10802), listeningPorts(machines, 3));
         machines.run(3, "ashlar cluster start");
+        machines.runBeside(API_HEALTH.formatted(cluster.tls(1), 1));
         cluster.assertRedundant(1);
     }
 
-    /** Returns the machine and process id of each running daemon, without the agents. */
-    private static Set<String> daemons(Machines machines) {
+    /** Returns the machine and process id of each of these units that runs. */
+    private static Set<String> processes(Machines machines, String units) {
         return Stream.of(1, 2, 3)
                 .flatMap(member ->
                         machines.run(
                                         member,
-                                        "systemctl show --value --property MainPID ashlar-{metadata,server,runner,api}")
+                                        "systemctl show --value --property MainPID ashlar-{%s}"
+                                                .formatted(units))
                                 .lines()
                                 .filter(pid -> !pid.matches("0?"))
                                 .map(pid -> member + ":" + pid))

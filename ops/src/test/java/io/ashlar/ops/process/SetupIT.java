@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -83,6 +84,53 @@ class SetupIT {
                         + "; for pid in $(cat node1/*.pid); do tail --pid=$pid -f /dev/null; done");
         shell(init);
         assertContains(on(1, "settings"), "3d");
+    }
+
+    @Test
+    void theAgentRunsTheRunnerAndTheApiAndAStuckBackupBlocksNeither() {
+        String init = setup(1, "init --name node1");
+        shell(init);
+        assertEquals("agent.pid\nmetadata.pid\nserver.pid\n", shell("cd node1; ls *.pid"));
+
+        // Each serves its own metrics, and the certificate that both use.
+        shell(
+                "echo metrics = %1$s:20018 >>node1/runner.conf; echo metrics = %1$s:20019 >>node1/api.conf"
+                        .formatted(address));
+        shell("pid=$(cat node1/agent.pid); kill $pid; tail --pid=$pid -f /dev/null");
+        shell(init);
+        for (Map.Entry<Integer, String> daemon : Map.of(20018, "runner", 20019, "api").entrySet()) {
+            String scrape =
+                    "curl -sS --noproxy '*' http://%s:%d/metrics | grep -oE '^ashlar_(api|certificate|runner)' | sort -u"
+                            .formatted(address, daemon.getKey());
+            Set<String> expected = Set.of("ashlar_certificate", "ashlar_" + daemon.getValue());
+            Await.until(
+                    scrape,
+                    LIMIT,
+                    () -> shell(scrape),
+                    names -> Set.copyOf(names.lines().toList()).equals(expected));
+        }
+
+        // No interrupt ends the opening of a pipe that has no writer.
+        on(1, "volume create db --size 16MiB --mirrors 1");
+        shell("umask 077; mkdir store; openssl rand -base64 32 >key");
+        on(1, "backup schedule db --every 1w --store $PWD/store --key $PWD/key");
+        on(1, "backup run db");
+        shell("rm key; mkfifo -m 600 key");
+        on(1, "backup run db --no-wait");
+        String stuck =
+                "grep -lsE 'fifo_open|wait_for_partner' /proc/$(cat node1/agent.pid)/task/*/wchan || true";
+        Await.until("the backup hangs", LIMIT, () -> !shell(stuck).isEmpty());
+
+        on(1, "token create reader --role admin >token");
+        assertContains(
+                shell(
+                        "curl -fsS --noproxy '*' --max-time 20 --cacert node1/tls/ca.pem -H \"Authorization: Bearer $(cat token)\""
+                                + " $(sed -n 's|^listen = |https://|p' node1/api.conf)/v1/volumes"),
+                "\"db\"");
+        shell(
+                "bin/ashlar join --dir node9 --name app "
+                        + ManualPage.tokens(on(1, "machine token --host --volumes db")).getFirst());
+        assertFalse(shell(stuck).isEmpty());
     }
 
     @Test

@@ -70,7 +70,7 @@ final class ConfigFiles {
         }
     }
 
-    void recordPlan() throws IOException {
+    void recordPlan(boolean finalized) throws IOException {
         write(
                 machine.planFile(),
                 List.of(
@@ -78,13 +78,14 @@ final class ConfigFiles {
                         "command = " + plan.command(),
                         "name = " + plan.name(),
                         "address = " + plan.address(),
+                        "finalized = " + finalized,
                         "role = " + (plan.isMember() ? "member" : "host")));
     }
 
     /** Writes the files that are missing, and keeps the operator's changes to the others. */
     void writeMissing() throws IOException {
         add("ashlar", List.of());
-        add("agent", List.of());
+        add("agent", agent());
         if (plan.isMember()) {
             add(
                     "metadata",
@@ -102,6 +103,15 @@ final class ConfigFiles {
                             pathLine("https-certificate", machine.tls().resolve("cert.pem")),
                             pathLine("https-key", machine.tls().resolve("key.pem"))));
         }
+    }
+
+    /**
+     * Until the cluster is finalized, it may be rolled back to 0.3.0, which refuses these lines.
+     */
+    private List<String> agent() {
+        return plan.isMember() && machine.recorded("finalized").equals(Optional.of("true"))
+                ? List.of(pathLine("runner", file("runner")), pathLine("api", file("api")))
+                : List.of();
     }
 
     private List<String> server() {

@@ -10,6 +10,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
@@ -45,11 +46,15 @@ public record JoinCheck(
     private static final int MAX_ITEMS = 256;
 
     /**
-     * Asks the cluster, and then connects to the addresses that the answering member reaches.
+     * What the cluster has answered.
      *
-     * @return the machine that the enrolment must revoke
+     * @param revoke the machine that the enrolment must revoke
+     * @param finalized whether the cluster can no longer be rolled back to 0.3.0
      */
-    Optional<String> run(JoinToken token) {
+    record Reply(Optional<String> revoke, boolean finalized) {}
+
+    /** Asks the cluster, and then connects to the addresses that the answering member reaches. */
+    Reply run(JoinToken token) {
         Map<String, String> reply =
                 Enrolment.ask(
                         token,
@@ -66,8 +71,10 @@ public record JoinCheck(
                                 "acceptsLoss",
                                 String.valueOf(acceptsLoss)));
         requireOpen("this machine", items(reply, "open").map(HostPort::parse).toList());
-        return Optional.of(name)
-                .filter(_ -> replaces && !Boolean.parseBoolean(reply.get("revoked")));
+        return new Reply(
+                Optional.of(name)
+                        .filter(_ -> replaces && !Boolean.parseBoolean(reply.get("revoked"))),
+                Boolean.parseBoolean(reply.get("finalized")));
     }
 
     /**
@@ -98,8 +105,14 @@ public record JoinCheck(
             alive.forEach(row -> needed.add(row.peerAddress()));
             needed.addAll(group.addresses());
         }
+        int level = metadata.ask(new Query.ShowVersions(), Answer.Versions.class).clusterLevel();
         return Map.of(
-                "open", text(PortProbe.listening(needed)), "revoked", String.valueOf(revoked));
+                "finalized",
+                String.valueOf(level >= ClusterVersion.V0_4_0.level()),
+                "open",
+                text(PortProbe.listening(needed)),
+                "revoked",
+                String.valueOf(revoked));
     }
 
     private static JoinCheck parse(Map<String, String> fields) {

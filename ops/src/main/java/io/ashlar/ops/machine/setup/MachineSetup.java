@@ -29,6 +29,9 @@ import java.util.stream.Collectors;
  */
 public final class MachineSetup {
 
+    /** The result of a passed check: the enrolment, and whether a rollback is ruled out. */
+    private record Admission(Account.FileWork enrol, boolean finalized) {}
+
     private final Installation machine;
     private final MachinePlan plan;
     private final ConfigFiles files;
@@ -41,7 +44,7 @@ public final class MachineSetup {
 
     /** Configures the first machine of a new cluster. */
     public void init(Duration certificateLifetime) throws IOException {
-        configure(() ->
+        Account.FileWork enrol =
                 () -> {
                     DurableFile.replace(
                             machine.tls().resolve(ClusterAddresses.FILE),
@@ -52,7 +55,8 @@ public final class MachineSetup {
                                             List.of())
                                     .text());
                     Enrolment.createAuthority(machine.tls(), plan.applicant(), certificateLifetime);
-                });
+                };
+        configure(() -> new Admission(enrol, true));
     }
 
     /** Configures a further machine. One that is enrolled already needs no token. */
@@ -61,9 +65,15 @@ public final class MachineSetup {
             token.ifPresent(this::requireSameCluster);
         }
         configure(() -> {
-            Optional<String> revoked = joinCheck(acceptsLoss).run(token.orElseThrow());
-            return () ->
-                    Enrolment.join(machine.tls(), token.orElseThrow(), plan.applicant(), revoked);
+            JoinCheck.Reply reply = joinCheck(acceptsLoss).run(token.orElseThrow());
+            return new Admission(
+                    () ->
+                            Enrolment.join(
+                                    machine.tls(),
+                                    token.orElseThrow(),
+                                    plan.applicant(),
+                                    reply.revoke()),
+                    reply.finalized());
         });
     }
 
@@ -77,8 +87,8 @@ public final class MachineSetup {
         }
     }
 
-    /** {@code clusterCheck} runs while this machine's ports are open, and returns the enrolment. */
-    private void configure(Supplier<Account.FileWork> clusterCheck) throws IOException {
+    /** {@code clusterCheck} runs while this machine's ports are open. */
+    private void configure(Supplier<Admission> clusterCheck) throws IOException {
         Account.create(machine.config);
         try (FileChannel lock =
                 FileChannel.open(
@@ -93,15 +103,15 @@ public final class MachineSetup {
             if (!machine.isEnrolled() || !files.isRecorded()) {
                 files.requireNoOther();
                 checkDevices();
-                Account.FileWork enrol;
+                Admission admission;
                 try (PortProbe _ = new PortProbe(addresses(plan.ports().all()))) {
-                    enrol = clusterCheck.get();
+                    admission = clusterCheck.get();
                 }
                 plan.devices().forEach(device -> device.prepare(machine.account));
                 // 1. The plan, which claims all later files. 2. The certificate. 3. The options.
-                files.recordPlan();
+                files.recordPlan(admission.finalized());
                 machine.account.own(machine.tls());
-                machine.account.run(enrol);
+                machine.account.run(admission.enrol());
             }
             files.writeMissing();
         }

@@ -15,6 +15,7 @@ import io.ashlar.metadata.raft.ListedPeers;
 import io.ashlar.metadata.raft.MetadataPeer;
 import io.ashlar.metadata.raft.PeerAddress;
 import io.ashlar.metadata.raft.RaftMetadataClient;
+import io.ashlar.ops.agent.RemoteUnits;
 import io.ashlar.ops.authority.AgentClient;
 import io.ashlar.ops.authority.Machines;
 import io.ashlar.ops.cli.config.OptionsFile;
@@ -23,6 +24,8 @@ import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.machine.LastCopies;
 import io.ashlar.ops.report.Warning;
+import io.ashlar.ops.systemd.Unit;
+import io.ashlar.ops.systemd.Units;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,7 +90,11 @@ public final class Startup {
                 replacement.takeOver();
             }
         }
-        start("server", "runner", "api");
+        start("server");
+        Machine self = cluster.tls().flatMap(TlsFiles::self).orElseThrow();
+        Units agent = new RemoteUnits(new AgentClient(machine.tls()), self);
+        start(Unit.RUNNER, agent);
+        start(Unit.API, agent);
         await(
                 "server",
                 "the server has not registered",
@@ -165,16 +172,29 @@ public final class Startup {
                 () -> cluster.ask(new Query.ListServers(), Answer.Servers.class));
     }
 
-    private void start(String... daemons) throws IOException {
-        progress.accept("starting " + String.join(", ", daemons));
-        for (String daemon : daemons) {
-            machine.supervisor.start(daemon);
-        }
-        for (String daemon : daemons) {
+    private void start(String daemon) throws IOException {
+        progress.accept("starting " + daemon);
+        machine.supervisor.start(daemon);
+        await(
+                daemon,
+                "'ashlar " + daemon + "' is not ready",
+                () -> machine.supervisor.isReady(daemon));
+    }
+
+    /** Starts a daemon in the agent's process, if the agent's configuration names it. */
+    private void start(Unit unit, Units agent) throws IOException {
+        if (OptionsFile.read(machine.config.resolve("agent.conf"))
+                .value(unit.command())
+                .isEmpty()) {
+            start(unit.command());
+        } else {
             await(
-                    daemon,
-                    "'ashlar " + daemon + "' is not ready",
-                    () -> machine.supervisor.isReady(daemon));
+                    "agent",
+                    "'ashlar " + unit.command() + "' is not ready",
+                    () ->
+                            Answers.retryWhileUnavailable(
+                                            () -> agent.request(Units.Action.START, unit))
+                                    .serving());
         }
     }
 

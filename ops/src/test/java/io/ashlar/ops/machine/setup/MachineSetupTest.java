@@ -175,6 +175,23 @@ class MachineSetupTest {
     }
 
     @Test
+    void theAgentRunsTheOtherDaemonsOnlyIfNoRollbackCanFollow() throws IOException {
+        init();
+        Machines.publish(cluster, root.resolve("a/tls"));
+        cluster.reportPeers(List.of());
+        try (Agent agent = new Agent(root.resolve("a/tls"), () -> cluster)) {
+            startWithJoinCheck(agent);
+            setup(Kind.MEMBER, "b").join(Optional.of(memberToken()), false);
+            agent.routeBeforeJoin(JoinCheck.PATH, (_, _) -> Map.of()); // as 0.3.0 answers
+            setup(Kind.MEMBER, "c").join(Optional.of(memberToken()), false);
+        }
+        for (String name : List.of("a", "b", "c")) {
+            String config = Files.readString(root.resolve(name + "/agent.conf"));
+            assertEquals(!name.equals("c"), config.contains("\napi = "), config);
+        }
+    }
+
+    @Test
     void theLastCopyOfAVolumeIsReplacedOnlyIfItsLossIsAccepted() throws IOException {
         init();
         Machines.publish(cluster, root.resolve("a/tls"));
