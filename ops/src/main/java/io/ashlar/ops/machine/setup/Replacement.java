@@ -4,6 +4,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.file.DurableFile;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.time.Polling;
 import io.ashlar.dataplane.server.ServerIdentity;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -23,6 +24,7 @@ import io.ashlar.ops.report.Warning;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +36,8 @@ import java.util.function.Consumer;
  * devices stay in the tables, as failed ones, until their mirrors are rebuilt.
  */
 final class Replacement {
+
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(30);
 
     private final Installation machine;
     private final MachinePlan plan;
@@ -92,6 +96,7 @@ final class Replacement {
         if (!Files.exists(unfinished)) {
             return Optional.empty();
         }
+        Polling.until(REPORT_TIMEOUT, this::hasReportedDevices);
         List<DeviceId> old =
                 servers().devices().stream()
                         .filter(row ->
@@ -122,6 +127,20 @@ final class Replacement {
         }
         machine.account.run(() -> Files.delete(unfinished));
         return Optional.empty();
+    }
+
+    /** The leader refuses a drain until it knows the free space of the new devices. */
+    private boolean hasReportedDevices() {
+        Answer.Servers known = servers();
+        List<DeviceId> reported =
+                Optional.ofNullable(known.reports().get(plan.server())).stream()
+                        .flatMap(report -> report.devices().stream())
+                        .map(space -> space.device())
+                        .toList();
+        return known.devices().stream()
+                .filter(row ->
+                        row.server().equals(plan.server()) && row.state() == DeviceState.ONLINE)
+                .allMatch(row -> reported.contains(row.id()));
     }
 
     private Optional<Warning> warning(String message) {
