@@ -42,6 +42,7 @@ class ArrowsTest {
                     "systemd",
                     "work",
                     "report",
+                    "fstab",
                     "cluster",
                     "authority",
                     "apiclient",

@@ -7,6 +7,7 @@ import io.ashlar.common.file.DurableFile;
 import io.ashlar.ops.attach.Attachment;
 import io.ashlar.ops.attach.NbdDevice;
 import io.ashlar.ops.attach.ServedExport;
+import io.ashlar.ops.fstab.Fstab;
 import io.ashlar.ops.systemd.Systemctl;
 import io.ashlar.ops.tool.Tool;
 import java.io.IOException;
@@ -100,7 +101,7 @@ public final class Mounts {
             throw e;
         }
         if (!listed) {
-            write(fstab().with(volume, device, directory, type));
+            write(fstab().with(AttachUnit.name(volume), device.toString(), directory, type));
         }
         unit.enable();
         // The link that enables the unit must survive a power cut.

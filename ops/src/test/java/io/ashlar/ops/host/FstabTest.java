@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.attach.NbdDevice;
+import io.ashlar.ops.fstab.Fstab;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,11 @@ class FstabTest {
 
     @Test
     void addsTheLineThatTheManualExplains() throws IOException {
-        String line = new Fstab("").with("db", DEVICE, DIRECTORY, "ext4").text().strip();
+        String line =
+                new Fstab("")
+                        .with(AttachUnit.name("db"), DEVICE.toString(), DIRECTORY, "ext4")
+                        .text()
+                        .strip();
         assertTrue(
                 Files.readString(Path.of("docs/use/clients.md")).contains("'" + line + "'"), line);
     }
@@ -29,7 +34,9 @@ class FstabTest {
     @Test
     void findsAndRemovesItsLineAndKeepsTheOthers() {
         Path odd = Path.of("/srv/a b\\040$1\n");
-        Fstab added = new Fstab(OTHERS.text().strip()).with("db", DEVICE, odd, "xfs");
+        Fstab added =
+                new Fstab(OTHERS.text().strip())
+                        .with(AttachUnit.name("db"), DEVICE.toString(), odd, "xfs");
 
         assertTrue(added.mounts("db", odd));
         assertFalse(added.mounts("db2", DIRECTORY));
@@ -38,7 +45,7 @@ class FstabTest {
 
     @Test
     void refusesASecondUseOfAVolumeOrDirectory() {
-        Fstab added = OTHERS.with("db", DEVICE, DIRECTORY, "ext4");
+        Fstab added = OTHERS.with(AttachUnit.name("db"), DEVICE.toString(), DIRECTORY, "ext4");
 
         assertThrows(StorageException.class, () -> added.mounts("db", Path.of("/mnt")));
         assertThrows(StorageException.class, () -> added.mounts("logs", DIRECTORY));

@@ -6,6 +6,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
 import io.ashlar.common.file.PrivateFiles;
 import io.ashlar.common.objects.ObjectStore;
+import io.ashlar.ops.fstab.MountPoints;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -94,7 +95,23 @@ final class DirectoryStore implements ObjectStore {
     static ObjectStore open(Path root, FileRequests.Limits limits, Consumer<Path> beforeRead) {
         return new InterceptedStore(
                 new FileRequests("the store", root, limits),
-                () -> new DirectoryStore(root, beforeRead));
+                () -> {
+                    DirectoryStore store = new DirectoryStore(root, beforeRead);
+                    try {
+                        store.requireMounted(MountPoints.read());
+                    } catch (IOException e) {
+                        throw store.failed(e);
+                    }
+                    return store;
+                });
+    }
+
+    /** Refuses an empty mount point, where a later mount would hide the backups. */
+    void requireMounted(MountPoints mounts) throws IOException {
+        Path real = root.toRealPath();
+        if (!mounts.isMounted(real) && someDirectories(1).isEmpty()) {
+            mounts.requireMounted(real);
+        }
     }
 
     static boolean isTemporary(String file) {

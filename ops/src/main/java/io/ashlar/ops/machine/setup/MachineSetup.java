@@ -11,6 +11,7 @@ import io.ashlar.common.file.DurableFile;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.ops.authority.Enrolment;
 import io.ashlar.ops.authority.JoinToken;
+import io.ashlar.ops.fstab.MountPoints;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;

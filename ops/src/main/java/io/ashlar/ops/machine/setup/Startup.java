@@ -22,6 +22,7 @@ import io.ashlar.ops.cli.config.OptionsFile;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.cluster.Wait;
+import io.ashlar.ops.fstab.MountPoints;
 import io.ashlar.ops.machine.LastCopies;
 import io.ashlar.ops.report.Warning;
 import io.ashlar.ops.systemd.Unit;

@@ -11,6 +11,7 @@ import com.sun.management.ThreadMXBean;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.ObjectStore;
+import io.ashlar.ops.fstab.MountPoints;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -53,6 +54,23 @@ class DirectoryStoreTest {
 
         // A visited name takes more than 100 bytes.
         assertTrue(allocated < 50L * volumes, allocated + " bytes");
+    }
+
+    @Test
+    void refusesAnEmptyMountPointUntilItsDiskIsMounted() throws IOException {
+        DirectoryStore store = new DirectoryStore(directory);
+        List<Path> point = List.of(directory.toRealPath());
+
+        StorageException refusal =
+                assertThrows(
+                        StorageException.class,
+                        () -> store.requireMounted(new MountPoints(List.of(), point)));
+        assertTrue(
+                String.valueOf(refusal.getMessage()).contains("is not mounted"), refusal::toString);
+        store.requireMounted(new MountPoints(point, point));
+
+        store.write("db/label", new byte[1]);
+        store.requireMounted(new MountPoints(List.of(), point));
     }
 
     @Test

@@ -21,6 +21,7 @@ import io.ashlar.ops.agent.Agent;
 import io.ashlar.ops.authority.JoinToken;
 import io.ashlar.ops.authority.Machines;
 import io.ashlar.ops.authority.TlsDirectory;
+import io.ashlar.ops.fstab.MountPoints;
 import io.ashlar.ops.machine.LastCopies;
 import io.ashlar.ops.machine.setup.MachinePlan.Kind;
 import io.ashlar.ops.testing.MemoryCluster;

@@ -1,9 +1,8 @@
-package io.ashlar.ops.machine.setup;
+package io.ashlar.ops.fstab;
 
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.ops.host.Fstab;
 import io.ashlar.ops.report.Warning;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -19,15 +18,15 @@ import java.util.Optional;
  * @param current the mount points now
  * @param atBoot those in {@code /etc/fstab}
  */
-record MountPoints(List<Path> current, List<Path> atBoot) {
+public record MountPoints(List<Path> current, List<Path> atBoot) {
 
     private static final Path ROOT = Path.of("/");
 
-    static MountPoints read() throws IOException {
+    public static MountPoints read() throws IOException {
         return new MountPoints(points(Path.of("/proc/self/mounts")), points(Path.of("/etc/fstab")));
     }
 
-    static List<Path> points(Path table) throws IOException {
+    public static List<Path> points(Path table) throws IOException {
         if (!Files.exists(table)) {
             return List.of();
         }
@@ -36,17 +35,21 @@ record MountPoints(List<Path> current, List<Path> atBoot) {
         }
     }
 
+    public boolean isMounted(Path directory) {
+        return closest(current, directory).startsWith(closest(atBoot, directory));
+    }
+
     /** A later mount would hide the data. */
-    void requireMounted(Path directory) {
-        Path expected = closest(atBoot, directory);
-        if (!closest(current, directory).startsWith(expected)) {
+    public void requireMounted(Path directory) {
+        if (!isMounted(directory)) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "%s is in /etc/fstab, but is not mounted: mount it first".formatted(expected));
+                    "%s is in /etc/fstab, but is not mounted: mount it first"
+                            .formatted(closest(atBoot, directory)));
         }
     }
 
-    Optional<Warning> warning(Path device) {
+    public Optional<Warning> warning(Path device) {
         Path point = closest(current, device);
         if (point.equals(ROOT)) {
             return Optional.of(

@@ -1,8 +1,7 @@
-package io.ashlar.ops.host;
+package io.ashlar.ops.fstab;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.ops.attach.NbdDevice;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -22,9 +21,9 @@ public record Fstab(String text) {
      *
      * @param volume the volume whose unit mounts it, if any
      */
-    record Entry(String line, String source, Path directory, Optional<String> volume) {}
+    public record Entry(String line, String source, Path directory, Optional<String> volume) {}
 
-    List<Entry> entries() {
+    public List<Entry> entries() {
         return text.lines().flatMap(line -> parse(line).stream()).toList();
     }
 
@@ -56,7 +55,7 @@ public record Fstab(String text) {
      *
      * @throws StorageException {@code CONFLICT} if a line has only one of the two
      */
-    boolean mounts(String volume, Path directory) {
+    public boolean mounts(String volume, Path directory) {
         boolean found = false;
         for (Entry entry : entries()) {
             boolean sameVolume = entry.volume.equals(Optional.of(volume));
@@ -75,23 +74,21 @@ public record Fstab(String text) {
         return found;
     }
 
-    /** Adds a line. use/clients.md explains its options. */
-    Fstab with(String volume, NbdDevice device, Path directory, String type) {
+    /** Adds a line for the device of an attach unit. use/clients.md explains its options. */
+    public Fstab with(String unit, String device, Path directory, String type) {
         String escaped =
                 SPECIAL.matcher(directory.toString())
                         .replaceAll(found -> "\\\\%03o".formatted((int) found.group().charAt(0)));
-        String unit = AttachUnit.name(volume);
         // A clone has the UUID of its parent, which may be mounted here too.
         String options =
                 (type.equals("xfs") ? "nouuid," : "")
                         + "_netdev,nofail,x-systemd.device-timeout=0,x-systemd.mount-timeout=0,x-systemd.after=%s,x-systemd.wanted-by=%s"
                                 .formatted(unit, unit);
         String before = text.isEmpty() || text.endsWith("\n") ? text : text + "\n";
-        return new Fstab(
-                before + String.join(" ", device.toString(), escaped, type, options, "0 0\n"));
+        return new Fstab(before + String.join(" ", device, escaped, type, options, "0 0\n"));
     }
 
-    Fstab without(Entry entry) {
+    public Fstab without(Entry entry) {
         return new Fstab(text.replaceAll("(?m)^" + Pattern.quote(entry.line) + "$\\R?", ""));
     }
 }
