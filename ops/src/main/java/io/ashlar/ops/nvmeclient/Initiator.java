@@ -39,27 +39,19 @@ public final class Initiator implements AutoCloseable {
         return loop;
     }
 
-    /** Asks a discovery controller for the paths that this host may use. */
-    public List<DiscoveryEntry> discover(HostPort address) {
-        Association association =
-                new Association(loop, host, address, DiscoveryEntry.DISCOVERY_NQN);
-        try {
-            association.enable();
-            return DiscoveryEntry.readAll(association);
-        } finally {
-            association.close();
-        }
-    }
-
     /** Connects to a subsystem. */
     public Controller connect(HostPort address, String subsystem) {
-        Association association = new Association(loop, host, address, subsystem);
+        Association association = associate(address, subsystem);
         try {
             return Controller.connect(association);
         } catch (RuntimeException e) {
             association.close();
             throw e;
         }
+    }
+
+    Association associate(HostPort address, String subsystem) {
+        return new Association(loop, host, address, subsystem);
     }
 
     /** Connects through each address that works, and keeps the path with the best ANA state. */

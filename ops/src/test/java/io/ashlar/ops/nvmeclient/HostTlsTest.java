@@ -91,8 +91,10 @@ class HostTlsTest {
             target.start(List.of(new HostPort("127.0.0.1", 0).resolve()));
             HostPort address = new HostPort("127.0.0.1", target.addresses().getFirst().getPort());
 
-            assertEquals(List.of(), right.discover(address));
-            Exception error = assertThrows(StorageException.class, () -> wrong.discover(address));
+            assertEquals(List.of(), DiscoveryEntry.discover(right, address));
+            Exception error =
+                    assertThrows(
+                            StorageException.class, () -> DiscoveryEntry.discover(wrong, address));
             assertTrue(error.toString().contains("has this host's key"), error::toString);
         } finally {
             loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();

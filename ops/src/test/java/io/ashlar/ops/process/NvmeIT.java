@@ -107,7 +107,7 @@ class NvmeIT {
             List<Controller> paths = new ArrayList<>();
             for (String server : SERVERS) {
                 HostPort address = cluster.nvme(server);
-                assertEquals(expected, Set.copyOf(checking.discover(address)));
+                assertEquals(expected, Set.copyOf(DiscoveryEntry.discover(checking, address)));
                 paths.add(plain.connect(address, subsystem));
                 paths.add(checking.connect(address, subsystem));
             }
@@ -440,7 +440,8 @@ class NvmeIT {
                     assertThrows(CommandException.class, () -> initiator.connect(address, old))
                             .status());
             assertTrue(
-                    initiator.discover(address).contains(new DiscoveryEntry(subsystem, address)));
+                    DiscoveryEntry.discover(initiator, address)
+                            .contains(new DiscoveryEntry(subsystem, address)));
             Controller path = initiator.connect(address, subsystem);
             assertEquals(SUCCESS, path.write(0, block(1), false).join());
             assertEquals(
@@ -453,7 +454,7 @@ class NvmeIT {
         try (Initiator initiator = new Initiator(options(host))) {
             for (String server : SERVERS) {
                 HostPort address = cluster.nvme(server);
-                assertEquals(List.of(), initiator.discover(address));
+                assertEquals(List.of(), DiscoveryEntry.discover(initiator, address));
                 assertEquals(
                         INVALID_HOST,
                         assertThrows(

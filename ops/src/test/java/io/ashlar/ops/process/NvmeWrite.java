@@ -10,6 +10,7 @@ import io.ashlar.ops.cli.config.OptionsFile;
 import io.ashlar.ops.load.BlockClient;
 import io.ashlar.ops.load.NvmeBlockClient;
 import io.ashlar.ops.nvmeclient.CommandException;
+import io.ashlar.ops.nvmeclient.DiscoveryEntry;
 import io.ashlar.ops.nvmeclient.HostOptions;
 import io.ashlar.ops.nvmeclient.Initiator;
 import java.nio.file.Path;
@@ -37,12 +38,12 @@ final class NvmeWrite {
                         new Initiator(
                                 host.withTls(TlsKey.parse(keys.value("tls-key").orElseThrow())));
                 Initiator plain = new Initiator(host)) {
-            String subsystem = secure.discover(server).getLast().subsystem();
+            String subsystem = DiscoveryEntry.discover(secure, server).getLast().subsystem();
             assertThrows(CommandException.class, () -> plain.connect(server, subsystem));
-            assertThrows(CommandException.class, () -> plain.discover(server));
+            assertThrows(CommandException.class, () -> DiscoveryEntry.discover(plain, server));
             assertThrows(
                     CommandException.class,
-                    () -> plain.discover(new HostPort(server.host(), 8009)));
+                    () -> DiscoveryEntry.discover(plain, new HostPort(server.host(), 8009)));
 
             BlockClient disk =
                     new NvmeBlockClient(secure.loop(), secure.connect(server, subsystem));

@@ -22,6 +22,7 @@ import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.journal.RunQuery;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.log.state.BlockKinds;
 import io.ashlar.dataplane.store.log.state.MirrorState;
 import io.ashlar.dataplane.store.log.state.SpaceCensus;
 import io.ashlar.metadata.model.MirrorSpace;
@@ -312,13 +313,13 @@ class SnapshotModelTest {
         BlockRange range = Samples.range(first, 1 + random.nextInt(BLOCKS - first));
         MirrorState state = Objects.requireNonNull(device.device().mirrors.get(mirror));
         assertArrayEquals(
-                state.map.kinds(range),
+                BlockKinds.of(state.map, range),
                 runs(mirror, range, Optional.empty(), OptionalLong.empty()));
         assertArrayEquals(
-                state.versions.kinds(cut, range).orElseThrow(),
+                BlockKinds.of(state.versions, cut, range).orElseThrow(),
                 runs(mirror, range, Optional.of(cut), OptionalLong.empty()));
         for (long since : changedAt.keySet()) {
-            byte[] expected = state.versions.kinds(cut, range).orElseThrow();
+            byte[] expected = BlockKinds.of(state.versions, cut, range).orElseThrow();
             for (int i = 0; i < expected.length; i++) {
                 expected[i] = last[first + i] > since ? expected[i] : PageImage.ABSENT;
             }

@@ -15,7 +15,6 @@ import io.ashlar.dataplane.store.log.format.PageList;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -830,27 +829,6 @@ public final class BlockMap {
         boolean mayContinue(int next) {
             return next < pages() && left > 0 && cache.fetches() < fetches;
         }
-    }
-
-    /**
-     * Returns the block status of a range, one kind per block. A lost block is reported as data.
-     */
-    public byte[] kinds(BlockRange range) {
-        byte[] kinds = new byte[range.count()];
-        for (int at = 0; at < kinds.length; ) {
-            int index = indexOf(range.first() + at);
-            int count = Math.min(Blocks.PER_PAGE - index, kinds.length - at);
-            MapPage page = pageOf(range.first() + at);
-            if (page == empty || page.isOfRun()) {
-                Arrays.fill(kinds, at, at + count, page.reportedKind(0));
-            } else {
-                for (int i = 0; i < count; i++) {
-                    kinds[at + i] = page.reportedKind(index + i);
-                }
-            }
-            at += count;
-        }
-        return kinds;
     }
 
     /**

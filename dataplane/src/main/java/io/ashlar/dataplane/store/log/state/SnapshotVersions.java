@@ -1,11 +1,9 @@
 package io.ashlar.dataplane.store.log.state;
 
-import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.id.KnownIds;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.dataplane.journal.Cut;
-import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.store.log.format.BlockEntry;
 import io.ashlar.dataplane.store.log.format.LogRecord;
 import io.ashlar.dataplane.store.log.format.MapRoot;
@@ -17,7 +15,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -376,26 +373,6 @@ public final class SnapshotVersions {
         }
         // A lost version with an unknown seq may be newer than the best known one.
         return unsure.seq(index) > found.seq(index) ? unsure : found;
-    }
-
-    /**
-     * Returns the block status of a snapshot, with the kinds of {@code PageImage}. Returns empty if
-     * map damage makes the status of any block unknown.
-     */
-    public Optional<byte[]> kinds(Cut cut, BlockRange range) {
-        byte[] kinds = new byte[range.count()];
-        MapPage now = head.empty();
-        for (int i = 0; i < kinds.length; i++) {
-            long block = range.first() + i;
-            int index = BlockMap.indexOf(block);
-            now = i == 0 || index == 0 ? head.pageOf(block) : now;
-            MapPage page = asOf(now, block, cut.at().seq());
-            if (page.unsure(index)) {
-                return Optional.empty();
-            }
-            kinds[i] = page.seq(index) == 0 ? PageImage.ABSENT : page.reportedKind(index);
-        }
-        return Optional.of(kinds);
     }
 
     /** Returns this page from every layer that has it. */

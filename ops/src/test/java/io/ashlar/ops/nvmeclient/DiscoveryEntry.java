@@ -13,7 +13,7 @@ import java.util.List;
  */
 public record DiscoveryEntry(String subsystem, HostPort address) {
 
-    static final String DISCOVERY_NQN = "nqn.2014-08.org.nvmexpress.discovery";
+    private static final String DISCOVERY_NQN = "nqn.2014-08.org.nvmexpress.discovery";
 
     private static final int LOG = 0x70;
     private static final int ENTRY_BYTES = 1024;
@@ -22,8 +22,19 @@ public record DiscoveryEntry(String subsystem, HostPort address) {
     private static final int TCP = 3;
     private static final int IO_SUBSYSTEM = 2;
 
+    /** Asks a discovery controller for the paths that a host may use. */
+    public static List<DiscoveryEntry> discover(Initiator host, HostPort address) {
+        Association association = host.associate(address, DISCOVERY_NQN);
+        try {
+            association.enable();
+            return readAll(association);
+        } finally {
+            association.close();
+        }
+    }
+
     /** Reads the log of an enabled discovery controller, again if it changes meanwhile. */
-    static List<DiscoveryEntry> readAll(Association association) {
+    private static List<DiscoveryEntry> readAll(Association association) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             ByteBuffer header = read(association, 0, 20);
             long count = header.getLong(8);
