@@ -23,6 +23,13 @@ public final class StorageException extends RuntimeException {
         this.code = code;
     }
 
+    /**
+     * Creates an {@code IO} failure whose message is {@code what}, a colon and the cause's reason.
+     */
+    public static StorageException io(String what, Throwable cause) {
+        return new StorageException(ErrorCode.IO, what + ": " + Reason.of(cause), cause);
+    }
+
     /** Returns the error code. */
     public ErrorCode code() {
         return code;

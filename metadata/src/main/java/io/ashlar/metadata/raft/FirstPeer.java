@@ -2,7 +2,6 @@ package io.ashlar.metadata.raft;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.catalog.NewBeginning;
 import io.ashlar.metadata.catalog.TableCopy;
@@ -77,10 +76,7 @@ public final class FirstPeer {
             Disk.REAL.syncTree(log);
             directory.markJoined();
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO,
-                    "cannot write the tables to " + config.directory() + ": " + Reason.of(e),
-                    e);
+            throw StorageException.io("cannot write the tables to " + config.directory(), e);
         }
     }
 

@@ -3,7 +3,6 @@ package io.ashlar.metadata.raft;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.ListenFailure;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.metrics.Export;
 import io.ashlar.common.metrics.Metrics;
@@ -207,8 +206,7 @@ public final class MetadataPeer implements AutoCloseable {
                 return known;
             }
         }
-        return new StorageException(
-                ErrorCode.IO, "metadata peer " + config.id() + " cannot start: " + Reason.of(e), e);
+        return StorageException.io("metadata peer " + config.id() + " cannot start", e);
     }
 
     /**

@@ -1,8 +1,6 @@
 package io.ashlar.metadata.raft;
 
 import io.ashlar.common.config.HostPort;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
 import io.ashlar.metadata.raft.protocol.Generation;
@@ -64,8 +62,7 @@ public final class SurvivingPeer implements AutoCloseable {
             return new SurvivingPeer(left, log, end(log));
         } catch (IOException | UncheckedIOException e) {
             left.close();
-            throw new StorageException(
-                    ErrorCode.IO, "cannot read the log in " + log + ": " + Reason.of(e), e);
+            throw StorageException.io("cannot read the log in " + log, e);
         }
     }
 
@@ -124,8 +121,7 @@ public final class SurvivingPeer implements AutoCloseable {
             long next = Generation.termAfter(Math.max(term(), end.getTerm()));
             elect(log, Math.max(next, Generation.termAt(now)), address());
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot truncate the log in " + log + ": " + Reason.of(e), e);
+            throw StorageException.io("cannot truncate the log in " + log, e);
         }
         writeSinglePeerConfiguration(log, end, address());
     }
@@ -162,8 +158,7 @@ public final class SurvivingPeer implements AutoCloseable {
         try (OutputStream out = new AtomicFileOutputStream(file)) {
             entry.writeTo(out);
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot write " + file + ": " + Reason.of(e), e);
+            throw StorageException.io("cannot write " + file, e);
         }
     }
 

@@ -1,7 +1,6 @@
 package io.ashlar.metadata.store;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.FileTree;
 import io.ashlar.metadata.table.Tables;
@@ -78,10 +77,7 @@ public final class LiveTables implements AutoCloseable {
         } catch (StorageException e) {
             throw e.code() == ErrorCode.CORRUPT ? damaged(checkpoint.orElse(directory), e) : e;
         } catch (IOException | UncheckedIOException e) {
-            throw new StorageException(
-                    ErrorCode.IO,
-                    "cannot rebuild the tables in " + directory + ": " + Reason.of(e),
-                    e);
+            throw StorageException.io("cannot rebuild the tables in " + directory, e);
         } finally {
             gate.writeLock().unlock();
         }

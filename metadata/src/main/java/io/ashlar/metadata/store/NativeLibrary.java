@@ -1,7 +1,6 @@
 package io.ashlar.metadata.store;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.FileTree;
 import java.io.IOException;
@@ -33,11 +32,8 @@ final class NativeLibrary {
                 FileTree.delete(directory);
             }
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO,
-                    "cannot unpack RocksDB in the temporary directory (java.io.tmpdir): "
-                            + Reason.of(e),
-                    e);
+            throw StorageException.io(
+                    "cannot unpack RocksDB in the temporary directory (java.io.tmpdir)", e);
         } catch (LinkageError e) {
             throw new StorageException(
                     ErrorCode.IO,

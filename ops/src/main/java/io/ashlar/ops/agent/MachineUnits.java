@@ -2,7 +2,6 @@ package io.ashlar.ops.agent;
 
 import io.ashlar.common.config.Reloadable;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.daemon.Lifecycle;
 import io.ashlar.ops.systemd.Unit;
@@ -66,8 +65,7 @@ public final class MachineUnits implements Units, AutoCloseable {
             }
             return true;
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot write " + claim + ": " + Reason.of(e), e);
+            throw StorageException.io("cannot write " + claim, e);
         }
     }
 

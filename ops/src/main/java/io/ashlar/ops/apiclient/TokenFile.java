@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,8 +28,7 @@ public final class TokenFile {
         try {
             return TextFile.of(Path.of("standard input"), System.in.readNBytes(MAX_INPUT_BYTES));
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot read standard input: " + Reason.of(e), e);
+            throw StorageException.io("cannot read standard input", e);
         }
     }
 

@@ -1,7 +1,5 @@
 package io.ashlar.ops.attach;
 
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +40,7 @@ public record NbdDevice(int index) {
                     .map(NbdDevice::parse)
                     .toList();
         } catch (IOException e) {
-            throw new StorageException(ErrorCode.IO, "cannot list /sys/block: " + Reason.of(e), e);
+            throw StorageException.io("cannot list /sys/block", e);
         }
     }
 

@@ -1,7 +1,6 @@
 package io.ashlar.ops.attach;
 
 import io.ashlar.common.config.HostPort;
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.nbd.protocol.Handshake;
@@ -170,8 +169,7 @@ public final class Relay implements AutoCloseable {
                 throw e;
             }
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot listen on " + socket + ": " + Reason.of(e), e);
+            throw StorageException.io("cannot listen on " + socket, e);
         }
     }
 
@@ -299,7 +297,7 @@ public final class Relay implements AutoCloseable {
                 client.get().close();
             }
         } catch (IOException e) {
-            throw new StorageException(ErrorCode.IO, export + ": " + Reason.of(e), e);
+            throw StorageException.io(export, e);
         }
     }
 }

@@ -1,7 +1,6 @@
 package io.ashlar.ops.attach;
 
 import io.ashlar.common.config.HostPort;
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.FileTree;
@@ -62,8 +61,7 @@ public final class ToolEndpoint {
         try {
             return Files.createTempDirectory("ashlar-");
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot create a directory in TMPDIR: " + Reason.of(e), e);
+            throw StorageException.io("cannot create a directory in TMPDIR", e);
         }
     }
 

@@ -216,7 +216,7 @@ public final class TlsDirectory {
                     Files.createSymbolicLink(link, Path.of(name));
                 }
             } catch (IOException e) {
-                throw unwritable(link, e);
+                throw StorageException.io("cannot write " + link, e);
             }
         }
     }
@@ -274,16 +274,12 @@ public final class TlsDirectory {
             Files.setPosixFilePermissions(next, mode); // whatever the umask is
             DurableFile.replace(file, text);
         } catch (IOException e) {
-            throw unwritable(file, e);
+            throw StorageException.io("cannot write " + file, e);
         }
     }
 
     private StorageException damaged(String name, Exception e) {
         return new StorageException(
                 ErrorCode.INVALID, path.resolve(name) + " is damaged: " + e.getMessage(), e);
-    }
-
-    private static StorageException unwritable(Path file, IOException e) {
-        return new StorageException(ErrorCode.IO, "cannot write " + file + ": " + Reason.of(e), e);
     }
 }

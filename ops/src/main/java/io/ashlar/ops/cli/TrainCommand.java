@@ -1,7 +1,6 @@
 package io.ashlar.ops.cli;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.FileTree;
 import io.ashlar.common.id.ServerId;
@@ -84,8 +83,7 @@ final class TrainCommand implements Runnable {
                 FileTree.delete(directory);
             }
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot use a temporary directory: " + Reason.of(e), e);
+            throw StorageException.io("cannot use a temporary directory", e);
         }
     }
 

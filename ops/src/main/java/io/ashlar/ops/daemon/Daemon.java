@@ -1,7 +1,5 @@
 package io.ashlar.ops.daemon;
 
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,8 +77,7 @@ public final class Daemon {
             // Rename atomically, so that a process waiting for the file never sees it empty.
             Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot write the ready file " + file + ": " + Reason.of(e), e);
+            throw StorageException.io("cannot write the ready file " + file, e);
         }
     }
 

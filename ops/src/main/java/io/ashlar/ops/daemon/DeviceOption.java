@@ -1,8 +1,6 @@
 package io.ashlar.ops.daemon;
 
 import io.ashlar.common.config.ByteSize;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.server.device.DeviceConfig;
 import io.ashlar.dataplane.store.log.DeviceResize;
@@ -94,10 +92,7 @@ public final class DeviceOption {
                             : DefaultCapacity.shared(free) / sharers;
             return new ByteSize(Math.min(share, DeviceResize.limit(fileSystem.type())));
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO,
-                    "cannot read the free space at " + existing + ": " + Reason.of(e),
-                    e);
+            throw StorageException.io("cannot read the free space at " + existing, e);
         }
     }
 }

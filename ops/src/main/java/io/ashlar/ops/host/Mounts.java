@@ -1,7 +1,6 @@
 package io.ashlar.ops.host;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
 import io.ashlar.ops.attach.Attachment;
@@ -315,8 +314,7 @@ public final class Mounts {
             lock.lock();
             return change.make();
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot change this machine's mounts: " + Reason.of(e), e);
+            throw StorageException.io("cannot change this machine's mounts", e);
         }
     }
 }

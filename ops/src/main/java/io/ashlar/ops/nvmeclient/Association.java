@@ -3,8 +3,6 @@ package io.ashlar.ops.nvmeclient;
 import static io.ashlar.ops.nvmeclient.Fields.require;
 
 import io.ashlar.common.config.HostPort;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
@@ -178,7 +176,7 @@ final class Association {
                             .join();
         } catch (CompletionException e) {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-            throw new StorageException(ErrorCode.IO, address + ": " + Reason.of(cause), cause);
+            throw StorageException.io(address.toString(), cause);
         }
         if (!status.succeeded()) {
             throw new CommandException(address + ": " + name, status);

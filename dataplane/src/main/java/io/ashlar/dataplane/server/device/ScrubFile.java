@@ -1,7 +1,5 @@
 package io.ashlar.dataplane.server.device;
 
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
 import java.io.IOException;
@@ -97,8 +95,7 @@ public final class ScrubFile {
         try {
             DurableFile.replace(file, line);
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "scrub progress " + file + ": " + Reason.of(e), e);
+            throw StorageException.io("scrub progress " + file, e);
         }
     }
 }

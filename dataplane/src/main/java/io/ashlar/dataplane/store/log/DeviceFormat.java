@@ -89,10 +89,7 @@ public final class DeviceFormat {
             }
             throw e;
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO,
-                    "cannot read the device directory " + directory + ": " + Reason.of(e),
-                    e);
+            throw StorageException.io("cannot read the device directory " + directory, e);
         }
     }
 
@@ -105,10 +102,7 @@ public final class DeviceFormat {
             PrivateFiles.ensureDirectory(directory);
             Files.write(directory.resolve(REPLACES), new byte[0]);
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO,
-                    "cannot use the device directory " + directory + ": " + Reason.of(e),
-                    e);
+            throw StorageException.io("cannot use the device directory " + directory, e);
         }
     }
 
@@ -146,10 +140,7 @@ public final class DeviceFormat {
                 return isVacant(files);
             }
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO,
-                    "cannot use the device directory " + directory + ": " + Reason.of(e),
-                    e);
+            throw StorageException.io("cannot use the device directory " + directory, e);
         }
     }
 
@@ -194,10 +185,7 @@ public final class DeviceFormat {
                     Files.getFileStore(directory).getUsableSpace(), directory, capacity);
             format(files, new Superblock(device, cluster, capacity.bytes(), segmentBytes, UNIT));
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO,
-                    "device " + directory + " cannot be formatted: " + Reason.of(e),
-                    e);
+            throw StorageException.io("device " + directory + " cannot be formatted", e);
         }
     }
 

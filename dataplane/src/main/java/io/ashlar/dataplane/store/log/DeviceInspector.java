@@ -6,7 +6,6 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.crypt.BlockCipher;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
@@ -69,7 +68,7 @@ public final class DeviceInspector implements AutoCloseable {
                 throw e;
             }
         } catch (IOException e) {
-            throw failed("device " + directory + " cannot be read", e);
+            throw StorageException.io("device " + directory + " cannot be read", e);
         }
     }
 
@@ -106,7 +105,7 @@ public final class DeviceInspector implements AutoCloseable {
                     .map(mirror -> suspect ? mirror.asSuspect() : mirror)
                     .toList();
         } catch (IOException e) {
-            throw failed("device " + directory + " cannot be read", e);
+            throw StorageException.io("device " + directory + " cannot be read", e);
         }
     }
 
@@ -247,7 +246,7 @@ public final class DeviceInspector implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            throw failed("device " + device.files.place() + " cannot be read", e);
+            throw StorageException.io("device " + device.files.place() + " cannot be read", e);
         }
         return damaged;
     }
@@ -317,7 +316,7 @@ public final class DeviceInspector implements AutoCloseable {
             }
             image.force(true);
         } catch (IOException e) {
-            throw failed("the image cannot be written", e);
+            throw StorageException.io("the image cannot be written", e);
         }
         return bad;
     }
@@ -440,7 +439,7 @@ public final class DeviceInspector implements AutoCloseable {
         try {
             read.run();
         } catch (IOException e) {
-            throw failed("device " + device.files.place() + " cannot be read", e);
+            throw StorageException.io("device " + device.files.place() + " cannot be read", e);
         }
         for (int i : read.bad()) {
             long block = (long) index * Blocks.PER_PAGE + i;
@@ -450,16 +449,13 @@ public final class DeviceInspector implements AutoCloseable {
         return read;
     }
 
-    private static StorageException failed(String what, IOException cause) {
-        return new StorageException(ErrorCode.IO, what + ": " + Reason.of(cause), cause);
-    }
-
     @Override
     public void close() {
         try {
             device.close();
         } catch (IOException e) {
-            throw failed("device " + device.superblock.device() + " cannot be closed", e);
+            throw StorageException.io(
+                    "device " + device.superblock.device() + " cannot be closed", e);
         }
     }
 }

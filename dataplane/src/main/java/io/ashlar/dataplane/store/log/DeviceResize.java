@@ -2,7 +2,6 @@ package io.ashlar.dataplane.store.log;
 
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.store.file.DeviceFile;
 import io.ashlar.dataplane.store.file.DeviceFiles;
@@ -76,8 +75,7 @@ public final class DeviceResize {
             }
             return new ByteSize(grow(files, wanted));
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "device " + directory + " cannot grow: " + Reason.of(e), e);
+            throw StorageException.io("device " + directory + " cannot grow", e);
         }
     }
 

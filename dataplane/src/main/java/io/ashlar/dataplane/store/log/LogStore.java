@@ -1,7 +1,5 @@
 package io.ashlar.dataplane.store.log;
 
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.PrivateFiles;
 import io.ashlar.common.id.ClusterId;
@@ -76,8 +74,7 @@ public final class LogStore implements DeviceStore {
                 throw e;
             }
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "device " + directory + " cannot be opened: " + Reason.of(e), e);
+            throw StorageException.io("device " + directory + " cannot be opened", e);
         }
     }
 

@@ -72,8 +72,7 @@ public final class SeenLogMarks implements AutoCloseable {
                 Files.readAllLines(file, StandardCharsets.ISO_8859_1).forEach(this::load);
             }
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot read " + file + ": " + Reason.of(e), e);
+            throw StorageException.io("cannot read " + file, e);
         }
     }
 

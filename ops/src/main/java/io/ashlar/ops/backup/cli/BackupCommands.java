@@ -3,7 +3,6 @@ package io.ashlar.ops.backup.cli;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
 import io.ashlar.common.id.ClusterId;
@@ -627,8 +626,7 @@ public final class BackupCommands {
                     try {
                         DurableFile.replacePrivately(file, out -> out.write(export));
                     } catch (IOException e) {
-                        throw new StorageException(
-                                ErrorCode.IO, "cannot write " + file + ": " + Reason.of(e), e);
+                        throw StorageException.io("cannot write " + file, e);
                     }
                     return new BackupTablesReport(file.toString(), export.length);
                 });

@@ -3,7 +3,6 @@ package io.ashlar.ops.backup.cli;
 import io.ashlar.common.config.SystemAuthorities;
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.BucketSettings;
 import io.ashlar.ops.apiclient.TokenFile;
@@ -138,10 +137,7 @@ final class BucketOptions {
                 }
             }
         } catch (IOException | GeneralSecurityException e) {
-            throw new StorageException(
-                    ErrorCode.IO,
-                    "cannot read the system's certificate authorities: " + Reason.of(e),
-                    e);
+            throw StorageException.io("cannot read the system's certificate authorities", e);
         }
         return added.isEmpty() || reaches.test("") ? "" : joined(bundle, added);
     }

@@ -1,7 +1,6 @@
 package io.ashlar.ops.backup.store;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
 import io.ashlar.ops.tool.IfEnded;
@@ -111,7 +110,6 @@ public final class ImageFile implements RestoreTarget, AutoCloseable {
     }
 
     private static StorageException failed(Path file, IOException cause) {
-        return new StorageException(
-                ErrorCode.IO, "cannot write " + file + ": " + Reason.of(cause), cause);
+        return StorageException.io("cannot write " + file, cause);
     }
 }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
 import io.ashlar.common.file.PrivateFiles;
@@ -183,8 +182,7 @@ public final class RecoveryKit {
             }
             DurableFile.syncNames(directory);
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot write the recovery kit " + file + ": " + Reason.of(e), e);
+            throw StorageException.io("cannot write the recovery kit " + file, e);
         }
     }
 

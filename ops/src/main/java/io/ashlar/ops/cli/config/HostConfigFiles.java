@@ -2,7 +2,6 @@ package io.ashlar.ops.cli.config;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
 import io.ashlar.ops.daemon.DeviceOption;
@@ -68,8 +67,7 @@ public record HostConfigFiles(
         try {
             DurableFile.replace(file, String.join("\n", lines) + "\n");
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot write " + file + ": " + Reason.of(e), e);
+            throw StorageException.io("cannot write " + file, e);
         }
     }
 

@@ -1,7 +1,6 @@
 package io.ashlar.ops.cli.session;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.FileTree;
 import io.ashlar.common.time.Polling;
@@ -92,8 +91,7 @@ public final class BackgroundCommand {
             FileTree.delete(directory);
             return process.exitValue();
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot run the command in the background: " + Reason.of(e), e);
+            throw StorageException.io("cannot run the command in the background", e);
         }
     }
 

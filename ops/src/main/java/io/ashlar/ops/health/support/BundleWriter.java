@@ -63,7 +63,7 @@ public final class BundleWriter {
             return new BundleReport(file.toString(), channel.size(), missing);
         } catch (IOException e) {
             var _ = file.toFile().delete();
-            throw cannotWrite(file, e);
+            throw StorageException.io("cannot write " + file, e);
         }
     }
 
@@ -81,7 +81,7 @@ public final class BundleWriter {
                             .formatted(file, Files.isDirectory(file) ? "is a directory" : "exists"),
                     e);
         } catch (IOException e) {
-            throw cannotWrite(file, e);
+            throw StorageException.io("cannot write " + file, e);
         }
     }
 
@@ -126,9 +126,5 @@ public final class BundleWriter {
         zip.putNextEntry(new ZipEntry(name));
         zip.write(text.getBytes(UTF_8));
         zip.closeEntry();
-    }
-
-    private static StorageException cannotWrite(Path file, IOException e) {
-        return new StorageException(ErrorCode.IO, "cannot write " + file + ": " + Reason.of(e), e);
     }
 }

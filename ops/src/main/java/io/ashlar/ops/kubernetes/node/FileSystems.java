@@ -1,7 +1,6 @@
 package io.ashlar.ops.kubernetes.node;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.host.DiskContent;
 import io.ashlar.ops.tool.Tool;
@@ -203,6 +202,6 @@ final class FileSystems {
 
     /** Wraps an I/O error with the path that it concerns. */
     static StorageException failure(Path at, IOException e) {
-        return new StorageException(ErrorCode.IO, at + ": " + Reason.of(e), e);
+        return StorageException.io(at.toString(), e);
     }
 }

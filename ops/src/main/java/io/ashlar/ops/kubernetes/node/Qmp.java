@@ -37,10 +37,7 @@ final class Qmp implements AutoCloseable {
             monitor.run("qmp_capabilities", Map.of());
             return monitor;
         } catch (IOException | JacksonException e) {
-            throw new StorageException(
-                    ErrorCode.IO,
-                    "cannot connect to the qemu monitor at " + socket + ": " + Reason.of(e),
-                    e);
+            throw StorageException.io("cannot connect to the qemu monitor at " + socket, e);
         }
     }
 
@@ -54,7 +51,7 @@ final class Qmp implements AutoCloseable {
             JsonNode answer = answer();
             return Optional.ofNullable(answer.get("error")).map(e -> e.path("desc").asString(""));
         } catch (IOException | JacksonException e) {
-            throw new StorageException(ErrorCode.IO, "qemu does not answer: " + Reason.of(e), e);
+            throw StorageException.io("qemu does not answer", e);
         }
     }
 

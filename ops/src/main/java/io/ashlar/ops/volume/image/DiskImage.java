@@ -1,7 +1,6 @@
 package io.ashlar.ops.volume.image;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.backup.store.SnapshotSource;
 import io.ashlar.ops.source.ImageHeader;
@@ -204,8 +203,7 @@ record DiskImage(Path file, String format, long bytes) {
                 Files.delete(copy);
             }
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot use a file in TMPDIR: " + Reason.of(e), e);
+            throw StorageException.io("cannot use a file in TMPDIR", e);
         }
     }
 
@@ -217,8 +215,7 @@ record DiskImage(Path file, String format, long bytes) {
             int read = Math.max(0, in.read(found));
             return read == count ? found : Arrays.copyOf(found, read);
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot read " + file + ": " + Reason.of(e), e);
+            throw StorageException.io("cannot read " + file, e);
         }
     }
 }

@@ -1,7 +1,5 @@
 package io.ashlar.ops.volume.image;
 
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.backup.store.SnapshotCopy;
 import io.ashlar.ops.tool.IfEnded;
@@ -44,10 +42,7 @@ record ImageReader(Tool qemuImg, DiskImage image) {
                 }
             }
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO,
-                    "cannot measure the data of " + image.file() + ": " + Reason.of(e),
-                    e);
+            throw StorageException.io("cannot measure the data of " + image.file(), e);
         }
     }
 

@@ -93,8 +93,7 @@ final class ImageReplacement {
             Files.deleteIfExists(file());
             Files.deleteIfExists(directory);
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot delete " + directory + ": " + Reason.of(e), e);
+            throw StorageException.io("cannot delete " + directory, e);
         }
     }
 }

@@ -10,7 +10,6 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.crypt.BlockCipher;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.PrivateFiles;
 import io.ashlar.dataplane.journal.Position;
@@ -275,8 +274,7 @@ public final class MirrorExport {
             bad.addAll(inherited.bad());
             return bad;
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "image " + image + " cannot be written: " + Reason.of(e), e);
+            throw StorageException.io("image " + image + " cannot be written", e);
         }
     }
 

@@ -169,7 +169,7 @@ public record RecordFrame(
                         checksum));
     }
 
-    private static int checksum(ByteBuffer header, byte[] body) {
+    static int checksum(ByteBuffer header, byte[] body) {
         CRC32C crc = new CRC32C();
         crc.update(header.duplicate());
         crc.update(body);

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * Stores a small value in two files, {@code NAME-a} and {@code NAME-b}, and replaces it atomically.
@@ -173,14 +172,7 @@ public final class TwinFile implements AutoCloseable {
         ByteBuffer header = ByteBuffer.allocate(HEADER).order(ByteOrder.LITTLE_ENDIAN);
         header.putInt(magic).putInt(found).putLong(generation).putInt(body.length).putInt(0);
         header.putLong(0).flip();
-        return header.putInt(20, checksum(header, body));
-    }
-
-    private static int checksum(ByteBuffer header, byte[] body) {
-        CRC32C crc = new CRC32C();
-        crc.update(header.duplicate());
-        crc.update(body);
-        return (int) crc.getValue();
+        return header.putInt(20, RecordFrame.checksum(header, body));
     }
 
     /** Reads one copy. A read error counts as damage, because the other copy may be intact. */
