@@ -19,7 +19,7 @@ class MessagesTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Pattern PRINTED =
             Pattern.compile(
-                    "(StorageException|Failed|Rejected|LOG\\.warn)\\([^;]*"
+                    "(StorageException(\\.io)?|Failed|Rejected|LOG\\.warn)\\([^;]*"
                             + "(\" \\+ (e|cause)[,)]|\\b(e|cause)\\.toString\\(\\))");
 
     @Test
