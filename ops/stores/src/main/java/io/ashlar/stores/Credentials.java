@@ -34,6 +34,7 @@ final class Credentials implements AwsCredentialsProvider {
         } catch (RuntimeException e) {
             // The SDK's providers throw many exception types, for errors in files, processes, JSON
             // and HTTP.
+            invalidate(); // the provider would repeat a refusal for seconds, without asking again
             throw new Unavailable(e);
         }
     }
