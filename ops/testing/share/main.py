@@ -10,6 +10,9 @@ import pathlib
 import socket
 import sys
 import tempfile
+import threading
+import time
+import uuid
 from collections.abc import Callable, Iterator
 
 from ..harness import LAUNCHER, TARGET, namespaces, program
@@ -37,6 +40,7 @@ class Share:
         self._home, self._log = home, log
         self._disk, self.mount = home / "disk", home / "mount"
         self.export = self.mount / ".ashlar-share/export"
+        self.blkid_cache = home / "blkid.tab"
         self._version = 0
         run("mkfs.ext4", "-q", "-m", 0, "-b", 4096, "-N", 512, self._disk, "32M")
         run("mount", "--mkdir", "-o", "loop,dirsync,commit=3600", self._disk, self.mount)
@@ -70,7 +74,8 @@ class Share:
         with Process(["unshare", "--mount", "--pid", "--kill-child", "--mount-proc", "sh", "-ec",
                       f'{select} exec "$@"', "sh", LAUNCHER, "csi-share", "--mount", self.mount,
                       "--share", self._home / "share.json"], self._log,
-                     os.environ | {"LD_LIBRARY_PATH": "/opt/preload"}, daemon=True) as server:
+                     os.environ | {"LD_LIBRARY_PATH": "/opt/preload",
+                                   "BLKID_FILE": str(self.blkid_cache)}, daemon=True) as server:
             server.runs_until("it serves", self.is_enforced)
             yield
         await_true("its ports close", lambda: not run("ss", "--no-header", "-tl"))
@@ -156,10 +161,37 @@ def upgrade(share: Share) -> None:
         check_reclaims(handle)
 
 
+def reused_device(share: Share) -> None:
+    """File handles contain the file system's UUID, which libblkid caches by device name."""
+    device = run("findmnt", "--noheadings", "--output", "SOURCE", share.mount).strip()
+    served = threading.Event()
+
+    def cache_earlier_file_system() -> None:  # libblkid trusts an entry for two seconds
+        entry = share.blkid_cache.with_suffix(".next")
+        while not served.wait(0.1):
+            entry.write_text(
+                f'<device DEVNO="{os.stat(device).st_rdev:#06x}" TIME="{int(time.time())}.999999"'
+                f' UUID="{uuid.UUID(int=1)}" TYPE="ext4">{device}</device>\n')
+            entry.replace(share.blkid_cache)
+
+    cache = threading.Thread(target=cache_earlier_file_system, daemon=True)
+    cache.start()
+    with share.served():
+        served.set()
+        cache.join()
+        client = mounted()
+        handle = client.handle("a")
+        client.do(nfs.putfh(handle), nfs.OPEN)
+    share.blkid_cache.unlink()
+    with share.served():
+        check_reclaims(handle)
+
+
 SCENARIOS: dict[str, Callable[[Share], None]] = {
     "attributes": attributes,
     "attributes-with-version-4": lambda share: attributes(share, version_4=True),
-    "directory-delegation": directory_delegation, "full": full, "upgrade": upgrade}
+    "directory-delegation": directory_delegation, "full": full, "upgrade": upgrade,
+    "reused-device": reused_device}
 
 
 def main(arguments: list[str]) -> None:

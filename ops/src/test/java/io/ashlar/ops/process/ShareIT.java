@@ -28,6 +28,7 @@ class ShareIT {
                         "attributes-with-version-4",
                         "directory-delegation",
                         "full",
-                        "upgrade"));
+                        "upgrade",
+                        "reused-device"));
     }
 }

@@ -62,6 +62,9 @@ final class Ganesha implements AutoCloseable {
                             .directory(layout.home().toFile())
                             .redirectErrorStream(true);
             builder.environment().put("LD_PRELOAD", LIBRARY);
+            // File handles contain the file system's UUID. libblkid's cache may still have that of
+            // another volume that was attached under the same device name.
+            builder.environment().put("BLKID_FILE", "/dev/null");
             process = builder.start();
         } catch (IOException e) {
             throw new StorageException(
