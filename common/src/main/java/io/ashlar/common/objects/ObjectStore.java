@@ -22,8 +22,13 @@ import java.util.function.BooleanSupplier;
  */
 public interface ObjectStore extends AutoCloseable {
 
-    /** One object in a listing. */
-    record Entry(String name, long bytes, Instant modified) {}
+    /**
+     * One object in a listing.
+     *
+     * @param archived whether it is in a storage class from which it must be restored before it can
+     *     be read
+     */
+    record Entry(String name, long bytes, Instant modified, boolean archived) {}
 
     /** Reads a whole object. Fails with {@code NOT_FOUND} if it does not exist. */
     byte[] read(String name);

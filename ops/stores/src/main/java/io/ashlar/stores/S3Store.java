@@ -114,11 +114,21 @@ final class S3Store implements ObjectStore {
                 page -> {
                     for (S3Object object : page.contents()) {
                         String name = object.key().substring(prefix.length());
-                        entries.add(new Entry(name, object.size(), object.lastModified()));
+                        entries.add(
+                                new Entry(
+                                        name,
+                                        object.size(),
+                                        object.lastModified(),
+                                        isArchive(object.storageClassAsString())));
                     }
                 });
         entries.sort(Comparator.comparing(Entry::name));
         return Collections.unmodifiableList(entries);
+    }
+
+    /** Other classes, such as GLACIER_IR, give immediate access. */
+    private static boolean isArchive(@Nullable String storageClass) {
+        return "GLACIER".equals(storageClass) || "DEEP_ARCHIVE".equals(storageClass);
     }
 
     @Override

@@ -115,6 +115,22 @@ class S3StoreTest extends OnBucket {
         assertEquals(3, store.list("db/").getFirst().bytes());
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "GLACIER, true",
+        "DEEP_ARCHIVE, true",
+        "GLACIER_IR, false",
+        "STANDARD_IA, false",
+        "INTELLIGENT_TIERING, false",
+        "A_TIER_OF_MINIO, false",
+    })
+    void aListingShowsWhetherAnObjectIsArchived(String storageClass, boolean archived) {
+        String element = "<StorageClass>" + storageClass + "</StorageClass>";
+        String object = contents("nightly/a", 1).replace("<Size>", element + "<Size>");
+        server.next(1, page(object + "<IsTruncated>false</IsTruncated>"));
+        assertEquals(archived, store.list("").getFirst().archived());
+    }
+
     @Test
     void listsDirectoriesWithoutTheirObjects() {
         stored(100);

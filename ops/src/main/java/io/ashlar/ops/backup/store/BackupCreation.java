@@ -108,7 +108,7 @@ final class BackupCreation {
         });
         if (!baseline.unusable().isEmpty()) {
             store.warn(
-                    "earlier backups of '%s' have missing or damaged packs (%s), whose blocks are sent again"
+                    "earlier backups of '%s' have archived, missing or damaged packs (%s), whose blocks are sent again"
                             .formatted(store.volume(), baseline.unusable().size()));
         }
         try (NewPacks packs = new NewPacks(store)) {

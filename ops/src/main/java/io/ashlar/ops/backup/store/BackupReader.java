@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.DoubleConsumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Verifies and restores the backups of one volume. It takes no lock and works on a read-only store.
@@ -106,7 +107,15 @@ record BackupReader(VolumeStore store) {
     /** Verifies backups. The result omits those that were deleted during the verification. */
     List<Backups.Checked> verify(List<Backup> backups) {
         List<Backups.Checked> results = new ArrayList<>();
-        for (Backups.Checked checked : new Verification(store).run(backups)) {
+        StoredPacks packs = StoredPacks.list(store);
+        for (Backups.Checked read : new Verification(store).run(backups)) {
+            Backups.Checked checked =
+                    new Backups.Checked(
+                            read.backup(),
+                            Stream.concat(
+                                            packs.describeArchived(read.backup()).stream(),
+                                            read.damage().stream())
+                                    .toList());
             Optional<Backup> now =
                     checked.damage().isEmpty()
                             ? Optional.of(checked.backup())

@@ -193,7 +193,7 @@ final class Baseline {
         return checkpoint.filter(_ -> trusted.isEmpty()).map(Start::map).orElseGet(BackupMap::new);
     }
 
-    /** The missing or damaged packs of the base backup and of the checkpoint. */
+    /** The archived, missing or damaged packs of the base backup and of the checkpoint. */
     Set<String> unusable() {
         return Stream.concat(base.stream(), checkpoint.stream())
                 .flatMap(start -> start.unusable.stream())

@@ -303,7 +303,8 @@ final class DirectoryStore implements ObjectStore {
                         new Entry(
                                 name,
                                 found.get().size(),
-                                found.get().lastModifiedTime().toInstant()));
+                                found.get().lastModifiedTime().toInstant(),
+                                /* archived= */ false));
             } else if (found.isPresent()
                     && found.get().isDirectory()
                     && !HIDDEN.matcher(child).matches()

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -13,7 +14,7 @@ import java.util.regex.Pattern;
 
 /**
  * A listing of one volume's packs (data objects) in a backup store. It has their sizes, and records
- * which of them are known to be damaged.
+ * which of them are archived or known to be damaged.
  */
 final class StoredPacks {
     /**
@@ -25,6 +26,7 @@ final class StoredPacks {
     private final VolumeStore store;
     private final Map<String, Long> sizes = new HashMap<>();
     private final Set<String> marked = new HashSet<>();
+    private final Set<String> archived = new HashSet<>();
     private final Set<String> unreadable;
 
     private StoredPacks(VolumeStore store) {
@@ -38,6 +40,9 @@ final class StoredPacks {
             String file = entry.name().substring(store.packs().length());
             if (PACK.matcher(file).matches() || DirectoryStore.isTemporary(file)) {
                 packs.sizes.put(entry.name(), entry.bytes());
+                if (entry.archived()) {
+                    packs.archived.add(entry.name());
+                }
             }
         }
         for (ObjectStore.Entry entry : store.objects().list(store.damageMarkers())) {
@@ -52,7 +57,8 @@ final class StoredPacks {
     /**
      * Writes a damage marker for each pack that this command could not read, so that later backups
      * do not use those packs. It needs no lock. If the store refuses the write, it only warns,
-     * because restoring from a read-only store must work.
+     * because restoring from a read-only store must work. An archived pack gets no marker, so that
+     * it is usable again when it has left the archive.
      */
     static void markUnreadable(VolumeStore store) {
         if (store.unreadablePacks().isEmpty()) {
@@ -61,7 +67,9 @@ final class StoredPacks {
         try {
             StoredPacks packs = list(store);
             for (String pack : packs.unreadable) {
-                if (packs.sizes.containsKey(pack) && !packs.marked.contains(pack)) {
+                if (packs.sizes.containsKey(pack)
+                        && !packs.marked.contains(pack)
+                        && !packs.archived.contains(pack)) {
                     store.objects().write(packs.marker(pack), new byte[0]);
                 }
             }
@@ -86,7 +94,7 @@ final class StoredPacks {
         return sizes;
     }
 
-    /** The packs of a backup that are missing, too short or known to be damaged. */
+    /** The packs of a backup that are missing, too short, archived or known to be damaged. */
     Set<String> unusable(Place mapPlace, BackupMap map) {
         Set<String> unusable = new TreeSet<>();
         for (String pack : map.packs()) {
@@ -100,6 +108,24 @@ final class StoredPacks {
         return unusable;
     }
 
+    /**
+     * Describes the archived packs that a backup needs, if there are any. Reading does not always
+     * show them, because a copy that was restored from the archive can be read for some days.
+     */
+    Optional<String> describeArchived(Backup backup) {
+        if (archived.isEmpty()) {
+            return Optional.empty();
+        }
+        TreeSet<String> needed = new TreeSet<>(Set.of(backup.map().pack()));
+        store.mapIfReadable(backup).ifPresent(map -> needed.addAll(map.packs()));
+        needed.retainAll(archived);
+        return needed.stream()
+                .findFirst()
+                .map(first ->
+                        "%s of its packs are archived, such as %s: remove the bucket's lifecycle rule, and move them to a storage class with immediate access"
+                                .formatted(needed.size(), first));
+    }
+
     boolean isUsable(Place place) {
         return isUsable(place.pack(), (long) place.offset() + place.length());
     }
@@ -107,6 +133,7 @@ final class StoredPacks {
     private boolean isUsable(String pack, long minLength) {
         return sizes.getOrDefault(pack, -1L) >= Math.max(minLength, PackForm.HEADER_BYTES)
                 && !marked.contains(pack)
+                && !archived.contains(pack)
                 && !unreadable.contains(pack);
     }
 

@@ -90,7 +90,8 @@ final class MemoryStore implements ObjectStore, InstantSource {
                         new Entry(
                                 object.getKey(),
                                 object.getValue().bytes.length,
-                                object.getValue().modified))
+                                object.getValue().modified,
+                                false))
                 .toList();
     }
 

@@ -71,7 +71,11 @@ final class OffHeapStore implements ObjectStore {
                     break;
                 }
                 entries.add(
-                        new Entry(name, ByteBuffer.wrap(objects.value()).getInt(), Instant.now()));
+                        new Entry(
+                                name,
+                                ByteBuffer.wrap(objects.value()).getInt(),
+                                Instant.now(),
+                                false));
             }
         }
         return entries;

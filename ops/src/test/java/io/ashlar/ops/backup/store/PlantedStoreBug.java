@@ -84,7 +84,7 @@ enum PlantedStoreBug {
                 }
                 throw e;
             }
-            written.put(name, new Entry(name, bytes.length, Instant.EPOCH));
+            written.put(name, new Entry(name, bytes.length, Instant.EPOCH, false));
         }
 
         @Override
