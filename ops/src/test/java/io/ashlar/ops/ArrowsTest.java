@@ -1,6 +1,11 @@
 package io.ashlar.ops;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -15,6 +20,8 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.elements.ClassesShouldConjunction;
 import com.tngtech.archunit.lang.syntax.elements.ClassesThat;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.ops.api.route.TokenClient;
 import io.ashlar.ops.report.Report;
 import java.time.ZoneId;
 import java.util.Comparator;
@@ -151,6 +158,48 @@ class ArrowsTest {
                                                                     + call.getName())))
                     .because(
                             "each connection within the cluster needs the process's certificate, and no other may use it");
+
+    @ArchTest
+    static final ArchRule routesReachTheClusterOnlyThroughTheClientOfTheirCall =
+            noClasses()
+                    .that()
+                    .resideInAnyPackage("io.ashlar.ops.*.api", "io.ashlar.ops.api.resource")
+                    .should()
+                    .callCodeUnitWhere(
+                            DescribedPredicate.describe(
+                                    "it makes another client",
+                                    call ->
+                                            Set.of("TokenClient.<init>", "TokenClient.forAttempt")
+                                                    .contains(
+                                                            call.getTargetOwner().getSimpleName()
+                                                                    + "."
+                                                                    + call.getName())))
+                    .orShould()
+                    .dependOnClassesThat()
+                    .haveNameMatching(".*\\.RaftMetadataClient");
+
+    @ArchTest
+    static final ArchRule routesAreGivenNoClient =
+            noFields()
+                    .that()
+                    .areDeclaredInClassesThat()
+                    .resideInAnyPackage("io.ashlar.ops.*.api", "io.ashlar.ops.api.resource")
+                    .should()
+                    .haveRawType(
+                            assignableTo(MetadataClient.class)
+                                    .and(not(equivalentTo(TokenClient.class))));
+
+    @ArchTest
+    static final ArchRule onlyAJobGetsAnUnfilteredClient =
+            noMethods()
+                    .that()
+                    .areDeclaredIn(TokenClient.class)
+                    .and()
+                    .arePublic()
+                    .and()
+                    .doNotHaveName("forAttempt")
+                    .should()
+                    .haveRawReturnType(assignableTo(MetadataClient.class));
 
     @ArchTest
     static final ArchRule commonIsFreeOfCycles =

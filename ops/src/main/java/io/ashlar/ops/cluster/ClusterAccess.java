@@ -1,10 +1,14 @@
 package io.ashlar.ops.cluster;
 
 import io.ashlar.common.config.TlsFiles;
+import io.ashlar.common.crypt.SealingKey;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.dataplane.nvme.auth.HostKey;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.HostKeyRow;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -25,6 +29,26 @@ public interface ClusterAccess extends MetadataClient {
     /** Whether a refusal may advise options that only the command line has. */
     default boolean hasCommandLineOptions() {
         return true;
+    }
+
+    /**
+     * Returns the key that seals the keys of NVMe hosts. It is tried on a stored one first, because
+     * no server could read what a wrong key seals.
+     */
+    default SealingKey verifiedSealingKey() {
+        SealingKey sealing = HostKey.sealingKey(tls().map(TlsFiles::directory));
+        for (HostKeyRow row : ask(new Query.ListHostKeys("", 1), Answer.HostKeyList.class).rows()) {
+            try {
+                HostKey _ = HostKey.unseal(sealing, row.host(), row.sealed());
+            } catch (StorageException e) {
+                // Its message names a host that may be another tenant's.
+                throw new StorageException(
+                        e.code(),
+                        "this machine's sealing.key does not decrypt the existing host keys: all machines need the same file",
+                        e);
+            }
+        }
+        return sealing;
     }
 
     /** Adds the certificates to a client, which stays open when the result is closed. */

@@ -21,17 +21,9 @@ import java.util.Optional;
 public final class NvmeHostKeys {
 
     private final ClusterAccess cluster;
-    private final String scope;
 
-    /** Gives access to all keys. */
     public NvmeHostKeys(ClusterAccess cluster) {
-        this(cluster, "");
-    }
-
-    /** Gives access to the keys whose prefixes start with {@code scope}, and hides the others. */
-    public NvmeHostKeys(ClusterAccess cluster, String scope) {
         this.cluster = cluster;
-        this.scope = scope;
     }
 
     /** Gives a host a key, unless it has one. */
@@ -58,11 +50,11 @@ public final class NvmeHostKeys {
     }
 
     public List<HostKeyRow> list() {
-        return new HostKeyPages(cluster).all().rows().stream().filter(this::isVisible).toList();
+        return new HostKeyPages(cluster).all().rows();
     }
 
     public Optional<HostKeyRow> find(String host) {
-        return new HostKeyPages(cluster).find(host).filter(this::isVisible);
+        return new HostKeyPages(cluster).find(host);
     }
 
     public HostKeyRow get(String host) {
@@ -74,7 +66,8 @@ public final class NvmeHostKeys {
 
     /** Decrypts the row's newest key, and adds the servers' addresses. */
     public HostKeyFile file(HostKeyRow row) {
-        HostKey key = HostKey.unseal(sealingKey(), row.host(), row.sealed());
+        SealingKey sealing = HostKey.sealingKey(cluster.tls().map(TlsFiles::directory));
+        HostKey key = HostKey.unseal(sealing, row.host(), row.sealed());
         List<String> servers =
                 cluster.ask(new Query.ListServers(), Answer.Servers.class).servers().stream()
                         .flatMap(server -> server.nvme().stream())
@@ -83,32 +76,7 @@ public final class NvmeHostKeys {
         return HostKeyFile.of(row, servers, key.tls().text(), key.secret());
     }
 
-    private boolean isVisible(HostKeyRow row) {
-        return row.prefix().startsWith(scope);
-    }
-
-    /**
-     * Tries the sealing key on a stored row first, because no server could read what a wrong one
-     * seals.
-     */
     private String generate(String host) {
-        SealingKey sealing = sealingKey();
-        for (HostKeyRow row :
-                cluster.ask(new Query.ListHostKeys("", 1), Answer.HostKeyList.class).rows()) {
-            try {
-                HostKey _ = HostKey.unseal(sealing, row.host(), row.sealed());
-            } catch (StorageException e) {
-                // Its message names a host that may be another tenant's.
-                throw new StorageException(
-                        e.code(),
-                        "this machine's sealing.key does not decrypt the existing host keys: all machines need the same file",
-                        e);
-            }
-        }
-        return HostKey.generate().seal(sealing, host);
-    }
-
-    private SealingKey sealingKey() {
-        return HostKey.sealingKey(cluster.tls().map(TlsFiles::directory));
+        return HostKey.generate().seal(cluster.verifiedSealingKey(), host);
     }
 }

@@ -37,6 +37,6 @@ public record ApiSettings(
 
     /** Looks up the stores that a request may use. */
     public OfferedStores offered(Call call) {
-        return OfferedStores.of(this, call.unfiltered());
+        return OfferedStores.of(this, call.cluster());
     }
 }

@@ -68,7 +68,7 @@ record RelayRoutes(ApiSettings settings, Supplier<RelayMessages.Peers> peers) {
     private Answer ask(Call call, Encoded body) {
         return switch (decode(body, QueryCodec::fromBytes, QueryCodec::toBytes)) {
             case Ask.Of(Query.ListStores _) -> stores(call);
-            case Ask.Of(Query query) -> call.cluster().ask(query);
+            case Ask.Of(Query query) -> call.cluster().relay(query);
             default -> throw Access.refusal("the requests of daemons");
         };
     }
@@ -112,7 +112,7 @@ record RelayRoutes(ApiSettings settings, Supplier<RelayMessages.Peers> peers) {
 
     /** Lists the stores that the token can name, which include this instance's own. */
     private Answer stores(Call call) {
-        List<StoreRow> registered = new NamedStores(call.unfiltered()).list();
+        List<StoreRow> registered = new NamedStores(call.cluster()).list();
         List<StoreRow> rows = new ArrayList<>();
         settings.offered(call)
                 .byName()

@@ -42,8 +42,7 @@ record RelayedCommands(Call call, TokenClient group, ApiSettings settings) {
     Answer submit(Command command) {
         return switch (command) {
             case Command.IfMatch c -> conditional(c);
-            case Command.DeleteVolume c ->
-                    new VolumeDeletion(group.unfiltered(), group::tls).run(c, LOG::warn);
+            case Command.DeleteVolume c -> new VolumeDeletion(group, group::tls).run(c, LOG::warn);
             // The command line sends this after each new schedule, whatever the token's role.
             case Command.ProtectJob _ -> isAdmin() ? group.submit(command) : new Answer.Done();
             default -> group.submit(checked(command));

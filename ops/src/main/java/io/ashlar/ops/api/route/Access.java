@@ -47,8 +47,22 @@ public enum Access {
         }
     }
 
-    /** Returns the access that a query needs, and refuses one that no token may send. */
+    /**
+     * Returns the access that a route needs for a query. The answers to those that are listed here
+     * have secrets or paths, so a route may show only parts of them.
+     */
     static Access of(Query query) {
+        return switch (query) {
+            case Query.ListStores _, Query.ReadStore _, Query.ListProtectedStores _ -> READ;
+            case Query.ListTokens _, Query.ListHostKeys _ -> READ;
+            case Query.ListRewrites _, Query.CompareSettings _ -> READ;
+            case Query.ListSources _, Query.ListRemotes _ -> READ_CLUSTER;
+            default -> ofRelayed(query);
+        };
+    }
+
+    /** Returns the access that a token's own query needs, and refuses one that none may send. */
+    static Access ofRelayed(Query query) {
         return switch (query) {
             case Query.ShowVersions _,
                     Query.ShowDeletion _,

@@ -66,14 +66,6 @@ public final class Call {
         return cluster;
     }
 
-    /**
-     * Like {@link #cluster}, for what the instance must read but the token may not: see {@link
-     * TokenClient#unfiltered}.
-     */
-    public TokenClient unfiltered() {
-        return cluster.unfiltered();
-    }
-
     /** Like {@link #cluster}, with a condition that is not from the request's header. */
     public TokenClient clusterIf(Precondition wanted) {
         return caller.client().forRequest(key, Optional.of(wanted));

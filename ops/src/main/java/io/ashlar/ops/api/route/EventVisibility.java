@@ -15,7 +15,7 @@ public final class EventVisibility {
 
     private EventVisibility() {}
 
-    public static Optional<NewsRow> of(NewsRow row, TokenRow token) {
+    static Optional<NewsRow> of(NewsRow row, TokenRow token) {
         if (token.prefix().isEmpty()) {
             return Optional.of(row);
         }

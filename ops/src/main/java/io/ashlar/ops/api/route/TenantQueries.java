@@ -59,6 +59,11 @@ final class TenantQueries {
     Answer answer(Query query) {
         return switch (query) {
             case Query.ShowVersions _, Query.ShowDeletion _ -> group.ask(query);
+            case Query.ListStores _, Query.ReadStore _ -> group.ask(query); // tenants share them
+            case Query.ListProtectedStores q -> named(q.volume(), q);
+            case Query.ListHostKeys q -> hostKeys(q);
+            case Query.ListRewrites q -> rewrites(q);
+            case Query.CompareSettings q -> replicatedSettings(q);
             case Query.ShowStatus q -> status(q);
             case Query.ListServers q -> servers(q);
             case Query.ShowUsage q -> usage(q);
@@ -280,8 +285,34 @@ final class TenantQueries {
         }
     }
 
-    private Answer operations(Query.ListOperations query) {
+    /** A page may be short, although another follows. */
+    private Answer hostKeys(Query.ListHostKeys query) {
+        Answer.HostKeyList page = group.ask(query, Answer.HostKeyList.class);
+        return new Answer.HostKeyList(
+                select(page.rows(), row -> token.covers(row.prefix())),
+                page.next(),
+                page.changes());
+    }
 
+    private Answer rewrites(Query.ListRewrites query) {
+        if (query.volume().isPresent()) {
+            return about(query.volume().get(), query);
+        }
+        Answer.Rewrites all = group.ask(query, Answer.Rewrites.class);
+        return new Answer.Rewrites(
+                select(all.rows(), row -> owns(row.volume())), false, all.nowMillis());
+    }
+
+    private Answer replicatedSettings(Query.CompareSettings query) {
+        String name = Access.volume(token, query.name());
+        return replications(new Query.ListReplications(name, "", 1)).groups().stream()
+                        .anyMatch(found -> found.row().name().equals(name))
+                ? group.ask(query)
+                : new Answer.Rejected(
+                        ErrorCode.NOT_FOUND, "there is no replication group '" + name + "'");
+    }
+
+    private Answer operations(Query.ListOperations query) {
         Answer.Operations all =
                 group.ask(
                         new Query.ListOperations(query.id(), token.id()), Answer.Operations.class);
@@ -378,7 +409,7 @@ final class TenantQueries {
                 Optional.empty());
     }
 
-    private Answer replications(Query.ListReplications query) {
+    private Answer.Replications replications(Query.ListReplications query) {
         Answer.Replications page =
                 group.ask(
                         new Query.ListReplications(

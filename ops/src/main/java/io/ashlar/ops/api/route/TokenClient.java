@@ -3,21 +3,32 @@ package io.ashlar.ops.api.route;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.common.config.TlsFiles;
+import io.ashlar.common.crypt.SealingKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.ops.cluster.ClusterAccess;
+import io.ashlar.ops.cluster.EventHistory;
 import io.ashlar.ops.cluster.Precondition;
+import io.ashlar.ops.machine.CapacityReport;
+import io.ashlar.ops.machine.ClusterCapacity;
+import io.ashlar.ops.replication.OpenPoints;
+import io.ashlar.ops.replication.RemoteCluster;
+import io.ashlar.ops.replication.ServedCluster;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 
 /**
  * The cluster as one token may use it. Routes, and the command line after a login, run their
@@ -28,6 +39,10 @@ import java.util.UUID;
  * group knows no token for a query, so this client checks the {@link Access} that a query needs,
  * and limits the answer to the token's prefix. Both refuse a request that they have no rule for.
  * {@link TenantFields} applies to the answers of both.
+ *
+ * <p>A route has no other way to the metadata group. What a token may learn from rows that it may
+ * not read, such as the free capacity, is a method of this class. Only a running job reads without
+ * a filter, because it copies data.
  */
 public final class TokenClient implements ClusterAccess {
 
@@ -43,6 +58,15 @@ public final class TokenClient implements ClusterAccess {
         /** Asks the metadata group, and throws if the job was cancelled. */
         void confirmNotCancelled();
     }
+
+    /**
+     * A part of the event log.
+     *
+     * @param rows the events that the token may see
+     * @param read the number of events that were read, including the hidden ones
+     * @param next the number after the last of those
+     */
+    public record Events(List<NewsRow> rows, int read, long next) {}
 
     private final MetadataClient group;
     private final Optional<TlsFiles> tls;
@@ -97,15 +121,6 @@ public final class TokenClient implements ClusterAccess {
         return new TokenClient(group, tls, token, Optional.empty(), Optional.of(current), false);
     }
 
-    /**
-     * Returns a client whose queries are neither checked nor filtered, for work that needs the
-     * secrets of stores or hosts, or figures of the whole cluster. Its caller decides what the
-     * token sees of them. Commands are still on behalf of the token.
-     */
-    public TokenClient unfiltered() {
-        return new TokenClient(group, tls, token, key, attempt, false);
-    }
-
     @Override
     public Answer submit(Command command) {
         Optional<RequestKey> commandKey =
@@ -124,14 +139,26 @@ public final class TokenClient implements ClusterAccess {
 
     @Override
     public Answer ask(Query query) {
+        return ask(query, Access::of);
+    }
+
+    /** Runs a query whose whole answer is sent to the token's holder. */
+    public Answer relay(Query query) {
+        return ask(query, Access::ofRelayed);
+    }
+
+    private Answer ask(Query query, Function<Query, Access> needed) {
         attempt.ifPresent(Attempt::beforeQuery);
         if (!filtered) {
             return group.ask(query);
         }
         try {
-            Access.of(query).check(token);
+            needed.apply(query).check(token);
             if (query instanceof Query.WantHandover wanted) {
                 recordHandover(Access.volume(token, wanted.volume()));
+            }
+            if (query instanceof Query.ListTokens) {
+                return ownToken(group.ask(query, Answer.Tokens.class));
             }
             return token.prefix().isEmpty()
                     ? group.ask(query)
@@ -142,6 +169,65 @@ public final class TokenClient implements ClusterAccess {
             }
             return new Answer.Rejected(e.code(), String.valueOf(e.getMessage()));
         }
+    }
+
+    private Answer ownToken(Answer.Tokens all) {
+        int index = all.tokens().indexOf(token);
+        return index < 0
+                ? new Answer.Rejected(ErrorCode.DENIED, "the token was revoked")
+                : new Answer.Tokens(
+                        List.of(token), List.of(all.usage().get(index)), all.nowMillis());
+    }
+
+    /** Reads up to {@code count} events of the event log, or with -1 only where it ends. */
+    public Events events(long from, int count) {
+        return visible(group.ask(new Query.ReadNews(from, count), Answer.News.class));
+    }
+
+    /** Like {@link #events}, but includes the important events that the log has dropped. */
+    public Events eventHistory(long from, int count) {
+        return visible(EventHistory.read(group, from, count));
+    }
+
+    private Events visible(Answer.News page) {
+        Access.READ.check(token);
+        return new Events(
+                page.rows().stream()
+                        .flatMap(row -> EventVisibility.of(row, token).stream())
+                        .toList(),
+                page.rows().size(),
+                page.next());
+    }
+
+    /** Returns the capacity of all devices, which every tenant may know. */
+    public ClusterCapacity capacity() {
+        Access.READ.check(token);
+        return ClusterCapacity.of(group.serverDetails());
+    }
+
+    /** Returns the space of the volumes with a prefix, which must be under the token's. */
+    public CapacityReport capacity(String prefix, int mirrors, String deviceClass) {
+        Access.READ.check(token);
+        return CapacityReport.ask(
+                group,
+                token.covers(prefix) ? prefix : Access.volume(token, prefix),
+                mirrors,
+                deviceClass);
+    }
+
+    /** Returns this cluster as the token's remote sees it. */
+    public RemoteCluster servedToRemote(OpenPoints points) {
+        Access.REPLICATE.check(token);
+        return new ServedCluster(
+                new TokenClient(group, tls, token, key, attempt, false),
+                points,
+                RemoteRow.ofTokenPrefix(token.prefix()).orElseThrow());
+    }
+
+    /** The token may have no host key of its own on which to try it. */
+    @Override
+    public SealingKey verifiedSealingKey() {
+        return ClusterAccess.over(group, this::tls).verifiedSealingKey();
     }
 
     /** A handover is not in the Raft log, so it needs a command for its event. */

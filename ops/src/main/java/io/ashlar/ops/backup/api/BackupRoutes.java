@@ -300,7 +300,7 @@ public final class BackupRoutes {
     private <T> T read(Call call, String name, Function<Backups, T> listing) {
         BackupStoreAccess store = settings.offered(call).named(name);
         try {
-            return listedStores.use(() -> store.use(call.unfiltered(), _ -> {}, listing));
+            return listedStores.use(() -> store.use(call.cluster(), _ -> {}, listing));
         } catch (StorageException e) {
             throw new StorageException(
                     e.code(),
@@ -390,7 +390,7 @@ public final class BackupRoutes {
             return;
         }
         List<String> stores =
-                call.unfiltered()
+                call.cluster()
                         .ask(new Query.ListProtectedStores(name.volume()), Answer.Stores.class)
                         .locations();
         if (stores.contains(store(call).location())) {

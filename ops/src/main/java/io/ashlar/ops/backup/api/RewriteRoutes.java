@@ -76,7 +76,7 @@ public record RewriteRoutes(ApiSettings settings, JobRunner jobs) {
     private static Rewrite show(Call call) {
         VolumeRow volume = call.cluster().volume(call.volume()).volume();
         Answer.Rewrites found =
-                call.unfiltered()
+                call.cluster()
                         .ask(
                                 new Query.ListRewrites(Optional.of(volume.id()), Optional.empty()),
                                 Answer.Rewrites.class);

@@ -81,7 +81,7 @@ public final class SourceRoutes {
     }
 
     private List<Source> list(Call call) {
-        return SourcesReport.of(VolumeSources.list(call.unfiltered())).sources().stream()
+        return SourcesReport.of(VolumeSources.list(call.cluster())).sources().stream()
                 .map(one ->
                         new Source(
                                 one.volume(),

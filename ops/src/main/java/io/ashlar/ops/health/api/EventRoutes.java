@@ -4,17 +4,14 @@ import static io.ashlar.ops.api.route.Access.READ;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.ops.api.http.Responder;
 import io.ashlar.ops.api.route.Call;
-import io.ashlar.ops.api.route.EventVisibility;
 import io.ashlar.ops.api.route.ListFilters;
 import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Paging;
 import io.ashlar.ops.api.route.Parameter;
 import io.ashlar.ops.api.route.Route;
-import io.ashlar.ops.cluster.EventHistory;
+import io.ashlar.ops.api.route.TokenClient.Events;
 import io.ashlar.ops.cluster.EventsReport.Event;
 import java.util.List;
 import java.util.Optional;
@@ -54,33 +51,31 @@ public final class EventRoutes {
                         .streams(EventRoutes::open));
     }
 
-    private static Function<Answer.News, List<Event>> selection(Call call) {
+    private static Function<Events, List<Event>> selection(Call call) {
         Optional<String> volume = call.text(VOLUME).map(call::volume);
-        return news ->
-                news.rows().stream()
+        return events ->
+                events.rows().stream()
                         .filter(row -> volume.stream().allMatch(row.volume()::equals))
-                        .flatMap(row -> EventVisibility.of(row, call.token()).stream())
                         .map(Event::of)
                         .toList();
     }
 
     /** Reads backwards until the page is full, or the log ends. */
     private static Page<Event> newestFirst(Call call) {
-        Function<Answer.News, List<Event>> selection = selection(call);
+        Function<Events, List<Event>> selection = selection(call);
         int limit = call.paging().limit();
-        long end = call.unfiltered().ask(new Query.ReadNews(-1, 1), Answer.News.class).next();
+        long end = call.cluster().events(-1, 1).next();
         end = call.paging().after().isEmpty() ? end : Math.min(end, call.paging().afterNumber());
         TreeMap<Long, Event> found = new TreeMap<>();
         for (int count = limit + 1; end > 1 && found.size() <= limit; count = READ_AT_ONCE) {
             long from = Math.max(1, end - count);
-            Answer.News news =
-                    call.unfiltered().ask(new Query.ReadNews(from, count), Answer.News.class);
-            for (Event event : selection.apply(news)) {
+            Events events = call.cluster().events(from, count);
+            for (Event event : selection.apply(events)) {
                 if (event.number() < end) {
                     found.put(event.number(), event);
                 }
             }
-            end = news.rows().isEmpty() || news.rows().getFirst().number() > from ? 0 : from;
+            end = events.read() == 0 || events.next() - events.read() > from ? 0 : from;
         }
         List<Event> page = found.descendingMap().values().stream().limit(limit).toList();
         return Paging.page(page, found.size() > limit ? Paging.key(page.getLast().number()) : "");
@@ -101,16 +96,16 @@ public final class EventRoutes {
     /** Returns the page that can be filled from the next {@code count} events. */
     private static Page<Event> list(Call call, int count) {
         Paging paging = call.paging();
-        Function<Answer.News, List<Event>> selection = selection(call);
-        Answer.News news = EventHistory.read(call.unfiltered(), paging.afterNumber() + 1, count);
-        Page<Event> page = paging.of(selection.apply(news), event -> Paging.key(event.number()));
-        return page.next().isEmpty() && news.rows().size() == count
-                ? Paging.page(page.items(), Paging.key(news.rows().getLast().number()))
+        Function<Events, List<Event>> selection = selection(call);
+        Events events = call.cluster().eventHistory(paging.afterNumber() + 1, count);
+        Page<Event> page = paging.of(selection.apply(events), event -> Paging.key(event.number()));
+        return page.next().isEmpty() && events.read() == count
+                ? Paging.page(page.items(), Paging.key(events.next() - 1))
                 : page;
     }
 
     private static Consumer<Responder> open(Call call) {
-        Function<Answer.News, List<Event>> selection = selection(call);
+        Function<Events, List<Event>> selection = selection(call);
         Optional<String> after = call.header("Last-Event-ID").or(() -> call.text(AFTER));
         if (after.filter(number -> !number.matches("\\d{1,18}")).isPresent()) {
             throw new StorageException(

@@ -1,10 +1,9 @@
 package io.ashlar.ops.health.api;
 
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.ops.api.http.Responder;
 import io.ashlar.ops.api.route.Bodies;
 import io.ashlar.ops.api.route.Call;
+import io.ashlar.ops.api.route.TokenClient.Events;
 import io.ashlar.ops.cluster.EventsReport.Event;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,7 +27,7 @@ final class EventStream {
     private static final int POLLS_PER_POSITION = 10;
 
     private final Call call;
-    private final Function<Answer.News, List<Event>> selection;
+    private final Function<Events, List<Event>> selection;
 
     /** The volume that the client follows; empty for all. */
     private final String volume;
@@ -42,7 +41,7 @@ final class EventStream {
      */
     EventStream(
             Call call,
-            Function<Answer.News, List<Event>> selection,
+            Function<Events, List<Event>> selection,
             String volume,
             Optional<Long> after) {
         this.volume = volume;
@@ -55,14 +54,14 @@ final class EventStream {
         return read(-1).next() - 1;
     }
 
-    private Answer.News read(long from) {
-        return call.unfiltered().ask(new Query.ReadNews(from, EVENTS_PER_POLL), Answer.News.class);
+    private Events read(long from) {
+        return call.cluster().events(from, EVENTS_PER_POLL);
     }
 
     /** Sends events until the client leaves or its token ends. */
     void follow(Responder out) {
         // A number beyond the newest is from an event log that has been replaced.
-        Answer.News unsent = read(Math.min(position, newest()) + 1);
+        Events unsent = read(Math.min(position, newest()) + 1);
         for (int polls = 0; call.isTokenValid(); polls++) {
             StringBuilder text = new StringBuilder();
             gap(unsent).ifPresent(event -> text.append(encode(event)));
@@ -74,7 +73,7 @@ final class EventStream {
             if (!out.write(text.toString())) {
                 return;
             }
-            if (unsent.rows().size() < EVENTS_PER_POLL) {
+            if (unsent.read() < EVENTS_PER_POLL) {
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             }
             unsent = read(position + 1);
@@ -82,8 +81,8 @@ final class EventStream {
     }
 
     /** Returns an event that reports a gap, if the unsent events do not follow the position. */
-    private Optional<Event> gap(Answer.News unsent) {
-        long previous = unsent.next() - unsent.rows().size() - 1;
+    private Optional<Event> gap(Events unsent) {
+        long previous = unsent.next() - unsent.read() - 1;
         if (position == 0 || position == previous) {
             return Optional.empty();
         }

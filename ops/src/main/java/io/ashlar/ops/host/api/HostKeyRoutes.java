@@ -93,6 +93,6 @@ public final class HostKeyRoutes {
     }
 
     private static NvmeHostKeys keys(Call call) {
-        return new NvmeHostKeys(call.unfiltered(), call.token().prefix());
+        return new NvmeHostKeys(call.cluster());
     }
 }

@@ -5,25 +5,20 @@ import static io.ashlar.ops.api.route.Access.READ_CLUSTER;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.config.Version;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.DeviceRow;
-import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.TokenRow;
-import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.health.OutagesReport;
 import io.ashlar.ops.health.StatusReport;
 import io.ashlar.ops.health.TopReport;
 import io.ashlar.ops.machine.BalanceSummary;
-import io.ashlar.ops.machine.FreeCapacity;
+import io.ashlar.ops.machine.ClusterCapacity;
 import io.ashlar.ops.report.TextForm;
 import io.ashlar.ops.report.Warning;
 import io.ashlar.ops.volume.Conditions;
@@ -133,18 +128,14 @@ public final class ClusterRoutes {
     }
 
     private static Cluster cluster(Call call) {
-        Answer.Servers servers = call.unfiltered().serverDetails();
-        FreeCapacity free = FreeCapacity.of(servers, VolumeSettings.DEFAULT_POLICY);
+        ClusterCapacity capacity = call.cluster().capacity();
         return new Cluster(
                 call.cluster().clusterId().toString(),
-                servers.devices().stream()
-                        .filter(device -> device.state() == DeviceState.ONLINE)
-                        .mapToLong(DeviceRow::capacityBytes)
-                        .sum(),
-                free.availableBytes(),
-                free.largestBytes(),
+                capacity.rawBytes(),
+                capacity.free().availableBytes(),
+                capacity.free().largestBytes(),
                 Version.CURRENT,
-                FreeCapacity.writableBytes(servers, VolumeSettings.DEFAULT_POLICY));
+                capacity.writableBytes());
     }
 
     private static Rates rates(Call call) {
@@ -189,12 +180,8 @@ public final class ClusterRoutes {
 
     private static Token token(Call call) {
         TokenRow token = call.token();
-        Answer.Tokens all = call.unfiltered().ask(new Query.ListTokens(), Answer.Tokens.class);
-        int index = all.tokens().indexOf(token);
-        if (index < 0) {
-            throw new StorageException(ErrorCode.DENIED, "the token was revoked");
-        }
-        Quota used = all.usage().get(index);
+        Quota used =
+                call.cluster().ask(new Query.ListTokens(), Answer.Tokens.class).usage().getFirst();
         return new Token(
                 token.name(),
                 token.role().name().toLowerCase(Locale.ROOT),

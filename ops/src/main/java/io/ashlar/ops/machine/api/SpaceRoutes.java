@@ -95,13 +95,13 @@ public final class SpaceRoutes {
     }
 
     private static CapacityReport capacity(Call call) {
-        return CapacityReport.ask(
-                call.unfiltered(),
-                prefix(call),
-                call.text(MIRRORS)
-                        .map(Integer::parseInt)
-                        .orElse(VolumeSettings.DEFAULT_POLICY.mirrors()),
-                call.text(POOL_CLASS).orElse(""));
+        return call.cluster()
+                .capacity(
+                        prefix(call),
+                        call.text(MIRRORS)
+                                .map(Integer::parseInt)
+                                .orElse(VolumeSettings.DEFAULT_POLICY.mirrors()),
+                        call.text(POOL_CLASS).orElse(""));
     }
 
     private static String prefix(Call call) {

@@ -4,7 +4,6 @@ import io.ashlar.common.config.Period;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.settings.GroupSettings;
 import io.ashlar.ops.api.route.Access;
 import io.ashlar.ops.api.route.Call;
@@ -18,7 +17,6 @@ import io.ashlar.ops.replication.PointReader;
 import io.ashlar.ops.replication.RemoteChange;
 import io.ashlar.ops.replication.RemoteCluster;
 import io.ashlar.ops.replication.RemotesReport;
-import io.ashlar.ops.replication.ServedCluster;
 import java.util.List;
 
 /** The routes that configure remotes, and those that their runners call. */
@@ -112,13 +110,12 @@ public final class RemoteRoutes {
     }
 
     private static List<RemotesReport.Remote> all(Call call) {
-        return RemotesReport.of(
-                        call.unfiltered().ask(new Query.ListRemotes(), Answer.Remotes.class))
+        return RemotesReport.of(call.cluster().ask(new Query.ListRemotes(), Answer.Remotes.class))
                 .remotes();
     }
 
     private static RemotesReport.Remote set(Call call, RemoteChange change) {
-        change.apply(call.unfiltered(), call.path("remote"));
+        change.apply(call.cluster(), call.path("remote"));
         return all(call).stream()
                 .filter(remote -> remote.name().equals(call.path("remote")))
                 .findAny()
@@ -138,10 +135,7 @@ public final class RemoteRoutes {
     }
 
     private RemoteCluster served(Call call) {
-        return new ServedCluster(
-                call.clusterWithoutKey().unfiltered(),
-                points,
-                RemoteRow.ofTokenPrefix(call.token().prefix()).orElseThrow());
+        return call.clusterWithoutKey().servedToRemote(points);
     }
 
     private PointReader reader(Call call, String id, int volume) {

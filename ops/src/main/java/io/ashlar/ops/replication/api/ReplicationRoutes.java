@@ -101,9 +101,7 @@ public final class ReplicationRoutes {
                         .answers(
                                 200,
                                 ReplicationReport.class,
-                                call ->
-                                        new FailoverWarnings(call.unfiltered())
-                                                .report(group(call))),
+                                call -> new FailoverWarnings(call.cluster()).report(group(call))),
                 Route.of(
                                 "POST " + ONE + "/volumes",
                                 "addToReplication",

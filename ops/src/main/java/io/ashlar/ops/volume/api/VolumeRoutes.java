@@ -314,7 +314,7 @@ public record VolumeRoutes(ApiSettings settings, JobRunner jobs) {
     }
 
     private static void delete(Call call) {
-        new VolumeDeletion(call.unfiltered(), call.cluster()::tls)
+        new VolumeDeletion(call.cluster(), call.cluster()::tls)
                 .run(
                         new Command.DeleteVolume(
                                 call.volume(),

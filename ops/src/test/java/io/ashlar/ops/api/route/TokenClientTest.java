@@ -2,27 +2,35 @@ package io.ashlar.ops.api.route;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.replication.RemoteRow;
+import io.ashlar.metadata.model.replication.ReplicationSettings;
 import io.ashlar.ops.cluster.Tokens;
 import io.ashlar.ops.testing.MemoryCluster;
+import io.ashlar.ops.testing.SampleRewrites;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -64,9 +72,9 @@ class TokenClientTest {
         return answer instanceof Answer.Rejected why && why.code() == ErrorCode.DENIED;
     }
 
-    private List<String> deniedQueries(TokenClient client) {
+    private List<String> deniedQueries(Function<Query, Answer> client) {
         return samples.all(Query.class).stream()
-                .filter(query -> isDenied(client.ask(query)))
+                .filter(query -> isDenied(client.apply(query)))
                 .map(query -> query.getClass().getSimpleName())
                 .sorted()
                 .toList();
@@ -76,19 +84,76 @@ class TokenClientTest {
     void everyQueryIsAllowedOrListedAsRefused() {
         assertEquals(
                 Stream.of(REFUSED_QUERIES.strip().split("\\s+")).sorted().toList(),
-                deniedQueries(admin));
+                deniedQueries(admin::relay));
+    }
+
+    @Test
+    void onlyRoutesGetTheAnswersThatHaveSecretsOrPaths() {
+        List<String> more = new ArrayList<>(deniedQueries(admin::relay));
+        more.removeAll(deniedQueries(admin::ask));
+        assertEquals(
+                List.of(
+                        "CompareSettings",
+                        "ListHostKeys",
+                        "ListProtectedStores",
+                        "ListRemotes",
+                        "ListRewrites",
+                        "ListSources",
+                        "ListStores",
+                        "ListTokens",
+                        "ReadStore"),
+                more);
+    }
+
+    @Test
+    void aTenantReadsTheSettingsOfItsOwnReplicationGroup() {
+        cluster.create("a-mine", 3);
+        replicate("a-mine");
+
+        assertTrue(
+                tenant.ask(new Query.CompareSettings("a-mine")) instanceof Answer.ComparedSettings);
+    }
+
+    private void replicate(String volume) {
+        cluster.accept(
+                new Command.CreateReplication(
+                        volume,
+                        new UUID(5, 1),
+                        "dr",
+                        List.of(volume),
+                        ReplicationSettings.DEFAULT,
+                        false));
+    }
+
+    @Test
+    void aTokenSeesNoOtherToken() {
+        assertEquals(
+                List.of("viewer"),
+                new Tokens(viewer).list().tokens().stream().map(TokenRow::name).toList());
+    }
+
+    @Test
+    void aTenantGetsNoFiguresOrEventsOfAnotherPrefix() {
+        assertEquals(1, admin.capacity("b-", 3, "").volumes());
+        for (String prefix : List.of("b-", "a", "")) {
+            assertThrows(StorageException.class, () -> tenant.capacity(prefix, 3, ""), prefix);
+        }
+        assertTrue(admin.events(1, 100).toString().contains(FOREIGN));
+        assertEquals(List.of(), tenant.events(1, 100).rows());
+        assertEquals(List.of(), tenant.eventHistory(1, 100).rows());
+        assertThrows(StorageException.class, () -> remote.events(1, 100));
     }
 
     @Test
     void aViewerMaySendNoQueryThatHasAnEffect() {
-        List<String> more = new ArrayList<>(deniedQueries(viewer));
-        more.removeAll(deniedQueries(admin));
+        List<String> more = new ArrayList<>(deniedQueries(viewer::ask));
+        more.removeAll(deniedQueries(admin::ask));
         assertEquals(List.of("WantHandover", "WantReconnect"), more);
     }
 
     @Test
     void theTokenOfARemoteMaySendNoQuery() {
-        assertEquals(samples.all(Query.class).size(), deniedQueries(remote).size());
+        assertEquals(samples.all(Query.class).size(), deniedQueries(remote::ask).size());
     }
 
     @Test
@@ -96,13 +161,21 @@ class TokenClientTest {
         cluster.snapshot(FOREIGN, "secret", 0);
         cluster.schedule(FOREIGN, "/secret", 0);
         cluster.report(1, List.of(new ServerReport.VolumeUse(FOREIGN, 1, 1, 1, 1, 1, 0, 0)));
+        cluster.accept(new Command.CreateHostKey("nqn.secret", "b-", "a2V5"));
+        replicate(FOREIGN);
+        VolumeId restored = cluster.create(FOREIGN + "-2", 3).volume().id();
+        cluster.accept(
+                SampleRewrites.start(
+                        restored,
+                        SampleRewrites.restoreFrom(Path.of("/secret"), ""),
+                        RewriteProgress.Undo.SNAPSHOT));
         int telling = 0;
         for (Query query : samples.all(Query.class)) {
             String seen = tenant.ask(query).toString();
             assertFalse(seen.contains("secret"), query + ": " + seen);
             telling += admin.ask(query).toString().contains("secret") ? 1 : 0;
         }
-        assertTrue(telling >= 5, "only " + telling + " queries find the volume");
+        assertTrue(telling >= 8, "only " + telling + " queries find the volume");
     }
 
     @Test
