@@ -24,33 +24,25 @@ import java.util.stream.Stream;
  */
 final class ReportCodec {
 
+    private static final Conversion PROBLEM =
+            RecordMapper.message(Problem.class, ProblemMessages.Problem.class);
+
     private ReportCodec() {}
 
     static ProblemMessages.Problem encode(Problem problem) {
-        return ProblemMessages.Problem.newBuilder()
-                .setKind(problem.kind())
-                .setSubject(problem.subject())
-                .setMessage(problem.message())
-                .addAllRemedies(
-                        problem.remedies().stream()
-                                .map(remedy ->
-                                        RecordMapper.encode(
-                                                remedy, ProblemMessages.Problem.Remedy.class))
-                                .toList())
-                .setDetail(problem.detail())
-                .build();
+        return (ProblemMessages.Problem) PROBLEM.encode(problem);
     }
 
     /** Omits the remedies that only a later version knows. The message still names them. */
     static Problem decode(ProblemMessages.Problem p) {
-        List<Remedy> remedies =
+        List<ProblemMessages.Problem.Remedy> remedies =
                 p.getRemediesList().stream()
                         .filter(remedy ->
                                 Stream.of(Remedy.Action.values())
                                         .anyMatch(known -> known.name().equals(remedy.getAction())))
-                        .map(remedy -> RecordMapper.decode(remedy, Remedy.class))
                         .toList();
-        return new Problem(p.getKind(), p.getSubject(), p.getMessage(), remedies, p.getDetail());
+        return (Problem)
+                PROBLEM.decode(p.toBuilder().clearRemedies().addAllRemedies(remedies).build());
     }
 
     static Requests.MirrorSize encode(MirrorSize size) {

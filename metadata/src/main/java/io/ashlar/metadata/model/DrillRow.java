@@ -41,9 +41,14 @@ public record DrillRow(
      * Whether no drill has succeeded for two periods and a minute; {@code now} is in ms since 1970.
      */
     public boolean overdue(long now) {
-        return every.isPresent()
-                && now - state.currentAsOf()
-                        > 2 * periodMillis() + Duration.ofMinutes(1).toMillis();
+        return now > overdueAfterMillis();
+    }
+
+    /** The time after which the drills are overdue, unless one succeeds. */
+    public long overdueAfterMillis() {
+        return every.isEmpty()
+                ? Long.MAX_VALUE
+                : state.currentAsOf() + 2 * periodMillis() + Duration.ofMinutes(1).toMillis();
     }
 
     /** The interval between drills in ms; 0 if they run only on request. */

@@ -33,8 +33,12 @@ public record JobRow(long id, List<VolumeId> volumes, ScheduleSettings settings,
      * @param now the time in ms since 1970
      */
     public boolean overdue(long now) {
-        return now - state.currentAsOf()
-                > 2 * recurrence().millis() + Duration.ofMinutes(1).toMillis();
+        return now > overdueAfterMillis();
+    }
+
+    /** The time after which the job is overdue, unless a run succeeds. */
+    public long overdueAfterMillis() {
+        return state.currentAsOf() + 2 * recurrence().millis() + Duration.ofMinutes(1).toMillis();
     }
 
     @Override

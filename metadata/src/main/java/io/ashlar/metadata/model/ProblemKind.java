@@ -1,5 +1,6 @@
 package io.ashlar.metadata.model;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -129,7 +130,8 @@ public enum ProblemKind {
 
     /** Creates a problem with the remedies that its message quotes. */
     public Problem of(String name, Advice message) {
-        return new Problem(id, name, message.text(), message.remedies(), "");
+        return new Problem(
+                id, name, message.text(), message.remedies(), "", List.of(), Optional.empty());
     }
 
     /** The stable name in JSON and in metrics. */

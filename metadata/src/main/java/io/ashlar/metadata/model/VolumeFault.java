@@ -5,8 +5,10 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.Remedy.Action;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A reason why a volume cannot be read or written, may not be, or lacks a mirror although the
@@ -226,9 +228,17 @@ public record VolumeFault(
 
     /** Describes a fault about lost blocks as a problem. */
     public Problem asUnreadable(String volume) {
-        return ProblemKind.UNREADABLE.of(
-                volume,
-                Advice.of("volume '%s' has damaged data: %s; %s", volume, cause(), remedy(volume)));
+        return asProblem(
+                ProblemKind.UNREADABLE, volume, "volume '%s' has damaged data".formatted(volume));
+    }
+
+    /** Returns a problem of a volume that this fault causes. */
+    public Problem asProblem(ProblemKind problem, String volume, String symptom) {
+        String id = kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
+        Stream<String> subjects =
+                servers.isEmpty() ? Stream.of(subject) : servers.stream().map(ServerId::name);
+        return problem.of(volume, Advice.of("%s: %s; %s", symptom, cause(), remedy(volume)))
+                .withCauses(subjects.map(name -> new Problem.Cause(id, name)).toList());
     }
 
     private String serverNames() {

@@ -233,6 +233,12 @@ class JobsTest extends CatalogFixture {
                         "backups are scheduled, but no runner is alive: start 'ashlar runner'",
                         "the scheduled backup of volume 'data' to /backups is overdue (every 1h) and failed: runner 'r1' stopped sending heartbeats"),
                 problems());
+        long created = tables.jobs().rows().getFirst().state().createdMillis();
+        assertEquals(
+                List.of(
+                        Optional.empty(),
+                        Optional.of(created + Duration.ofMinutes(121).toMillis())),
+                status().problems().stream().map(Problem::sinceMillis).toList());
     }
 
     @Test

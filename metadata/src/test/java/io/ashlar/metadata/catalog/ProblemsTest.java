@@ -15,6 +15,8 @@ import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.VolumeHealth;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +50,25 @@ class ProblemsTest extends CatalogFixture {
         assertEquals(
                 "volume 'db' has 1 of 3 mirrors; not reachable: server-2, server-3",
                 problem.message());
+        List<Problem.Cause> causes =
+                List.of(
+                        new Problem.Cause("unreachable", "server-2"),
+                        new Problem.Cause("unreachable", "server-3"));
+        assertEquals(causes, problem.causes());
+        assertEquals(causes, status().problems().getFirst().causes());
+        assertEquals(Optional.empty(), problem.sinceMillis());
+    }
+
+    @Test
+    void anOutageHasItsFaultAsItsCause() {
+        catalog.submit(createVolume("db", GIB, 1));
+        IntStream.rangeClosed(1, 3).forEach(this::expire);
+
+        Problem outage = status().problems().getLast();
+        assertEquals(ProblemKind.UNAVAILABLE.id(), outage.kind());
+        Problem.Cause cause = outage.causes().getFirst();
+        assertEquals("no-mirror", cause.kind());
+        assertContains(outage.message(), "its last writes are on " + cause.subject());
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Remedy.Action;
 import io.ashlar.metadata.proto.ProblemMessages;
 import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ProblemCodecTest {
@@ -26,6 +27,19 @@ class ProblemCodecTest {
                         + "2a0164",
                 HexFormat.of().formatHex(encoded.toByteArray()));
         assertEquals(PROBLEM, ReportCodec.decode(encoded));
+    }
+
+    @Test
+    void theCausesAndTheTimeKeepTheirBytes() {
+        Problem problem =
+                new Problem("k", "", "")
+                        .withCauses(List.of(new Problem.Cause("c", "s")))
+                        .since(5, 5);
+        ProblemMessages.Problem encoded = ReportCodec.encode(problem);
+        assertEquals(
+                "0a016b" + "32060a0163120173" + "3805",
+                HexFormat.of().formatHex(encoded.toByteArray()));
+        assertEquals(problem, ReportCodec.decode(encoded));
     }
 
     @Test

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param why the cause, as far as the metadata shows it
  * @param doing what the cluster does about it automatically
  * @param todo what an operator can do; empty if no action is needed
- * @param sinceMillis when it began, in ms since 1970, if an event records that
+ * @param sinceMillis when it began, in ms since 1970, if an event or the tables record that
  * @param remedies the actions that it advises
  */
 public record Finding(

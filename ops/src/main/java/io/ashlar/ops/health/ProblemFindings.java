@@ -74,7 +74,7 @@ final class ProblemFindings {
     static List<Finding> ofVolume(List<Problem> problems, String volume) {
         return shownAt(problems, Place.CLUSTER_AND_VOLUME, Place.SHARED)
                 .filter(problem -> problem.subject().equals(volume))
-                .map(problem -> detailed(problem, List.of()))
+                .map(problem -> detailed(problem, List.of()).since(problem.sinceMillis()))
                 .toList();
     }
 
@@ -112,8 +112,9 @@ final class ProblemFindings {
                 .filter(same -> !same.isEmpty())
                 .map(same ->
                         detailed(
-                                same.getFirst(),
-                                same.stream().map(Problem::subject).distinct().toList()))
+                                        same.getFirst(),
+                                        same.stream().map(Problem::subject).distinct().toList())
+                                .since(same.getFirst().sinceMillis()))
                 .toList();
     }
 
@@ -203,10 +204,11 @@ final class ProblemFindings {
     static Finding finding(Problem problem) {
         String todo = problem.is(ProblemKind.SCHEDULE) ? SCHEDULE_REMEDY : "";
         return new Finding(
-                Urgency.of(problem),
-                problem.message(),
-                "",
-                "",
-                new Advice(todo, problem.remedies()));
+                        Urgency.of(problem),
+                        problem.message(),
+                        "",
+                        "",
+                        new Advice(todo, problem.remedies()))
+                .since(problem.sinceMillis());
     }
 }

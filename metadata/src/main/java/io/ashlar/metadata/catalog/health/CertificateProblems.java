@@ -62,11 +62,11 @@ final class CertificateProblems {
                                         builtIn
                                                 ? "if it is of the built-in authority, 'systemctl status ashlar-agent' shows why it was not renewed; otherwise "
                                                 : "",
-                                        daemon.unit()));
+                                        daemon.unit()))
+                .since(one.atMillis(), now);
     }
 
     private static Problem authority(CertificateExpiry one, List<DaemonName> daemons, long now) {
-
         return kind(one, now)
                 .of(
                         one.file(),
@@ -74,7 +74,8 @@ final class CertificateProblems {
                                 .formatted(
                                         one.file(),
                                         when(one, now),
-                                        Names.first(daemons, MAX_NAMED)));
+                                        Names.first(daemons, MAX_NAMED)))
+                .since(one.atMillis(), now);
     }
 
     private static ProblemKind kind(CertificateExpiry one, long now) {

@@ -75,7 +75,14 @@ public final class Problems {
                 unreached(server).ifPresent(problems::add);
             }
             server.maintenance()
-                    .ifPresent(window -> problems.add(maintenance(server.id(), window)));
+                    .ifPresent(window ->
+                            problems.add(
+                                    maintenance(server.id(), window)
+                                            .since(
+                                                    window.expired()
+                                                            ? window.untilMillis()
+                                                            : window.sinceMillis(),
+                                                    leader.clockMillis())));
             if (server.draining()) {
                 stuck(server).ifPresent(problems::add);
             }

@@ -132,17 +132,19 @@ public final class ReplicationProblems {
     }
 
     private static Problem late(TablesView tables, ReplicationRow row, long nowMillis) {
-        return ProblemKind.REPLICATION_LAG.of(
-                row.name(),
-                "the replica of group '%s' %s %s s, with a period of %s: %s"
-                        .formatted(
-                                row.name(),
-                                row.status().syncedMillis() == 0
-                                        ? "has no point after"
-                                        : "is behind by",
-                                row.lagMillis(nowMillis) / 1000,
-                                row.settings().every(),
-                                causeOfLag(tables, row)));
+        return ProblemKind.REPLICATION_LAG
+                .of(
+                        row.name(),
+                        "the replica of group '%s' %s %s s, with a period of %s: %s"
+                                .formatted(
+                                        row.name(),
+                                        row.status().syncedMillis() == 0
+                                                ? "has no point after"
+                                                : "is behind by",
+                                        row.lagMillis(nowMillis) / 1000,
+                                        row.settings().every(),
+                                        causeOfLag(tables, row)))
+                .since(row.lateAfterMillis(), nowMillis);
     }
 
     private static String causeOfLag(TablesView tables, ReplicationRow row) {

@@ -109,20 +109,20 @@ public final class ScheduleProblems {
             return List.of();
         }
         return ofEachVolume(
-                tables,
-                schedule,
-                ProblemKind.SCHEDULE,
-                name ->
-                        "the last snapshot of volume '%s' that was due every %s was not taken: %s"
-                                .formatted(name, schedule.every(), schedule.failure()));
+                        tables,
+                        schedule,
+                        ProblemKind.SCHEDULE,
+                        name ->
+                                "the last snapshot of volume '%s' that was due every %s was not taken: %s"
+                                        .formatted(name, schedule.every(), schedule.failure()))
+                .toList();
     }
 
-    private static List<Problem> ofEachVolume(
+    private static Stream<Problem> ofEachVolume(
             TablesView tables, Schedule schedule, ProblemKind kind, UnaryOperator<String> message) {
         return schedule.volumes().stream()
                 .map(volume -> Views.name(tables, volume))
-                .map(name -> kind.of(name, message.apply(name)))
-                .toList();
+                .map(name -> kind.of(name, message.apply(name)));
     }
 
     private static List<Problem> summarize(SelectorRow selector, List<Problem> problems) {
@@ -208,12 +208,17 @@ public final class ScheduleProblems {
             return List.of();
         }
         return ofEachVolume(
-                tables,
-                job,
-                ProblemKind.BACKUP,
-                name ->
-                        "the scheduled backup of volume '%s' to %s %s"
-                                .formatted(name, job.task().store(), describeProblem(job, now)));
+                        tables,
+                        job,
+                        ProblemKind.BACKUP,
+                        name ->
+                                "the scheduled backup of volume '%s' to %s %s"
+                                        .formatted(
+                                                name,
+                                                job.task().store(),
+                                                describeProblem(job, now)))
+                .map(problem -> problem.since(job.overdueAfterMillis(), now))
+                .toList();
     }
 
     private static String describeProblem(JobRow job, long now) {
@@ -240,12 +245,15 @@ public final class ScheduleProblems {
             return List.of();
         }
         return ofEachVolume(
-                tables,
-                job,
-                ProblemKind.DRILL,
-                name ->
-                        "the restore drill of volume '%s' from %s %s"
-                                .formatted(name, job.task().store(), describe(row, job, name)));
+                        tables,
+                        job,
+                        ProblemKind.DRILL,
+                        name ->
+                                "the restore drill of volume '%s' from %s %s"
+                                        .formatted(
+                                                name, job.task().store(), describe(row, job, name)))
+                .map(problem -> problem.since(row.overdueAfterMillis(), now))
+                .toList();
     }
 
     private static String describe(DrillRow row, JobRow job, String volume) {

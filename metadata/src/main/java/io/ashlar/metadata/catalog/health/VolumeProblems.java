@@ -12,15 +12,16 @@ import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Remedy.Action;
 import io.ashlar.metadata.model.RewriteRow;
-import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Describes the problems of single volumes. */
 final class VolumeProblems {
@@ -38,65 +39,90 @@ final class VolumeProblems {
         return health.of(volume)
                 .outage()
                 .map(fault ->
-                        ProblemKind.UNAVAILABLE.of(
+                        fault.asProblem(
+                                ProblemKind.UNAVAILABLE,
                                 name,
-                                Advice.of(
-                                        "%s is unavailable: %s; %s",
-                                        subject(volume, name), fault.cause(), fault.remedy(name))));
+                                subject(volume, name) + " is unavailable"));
     }
 
     Optional<Problem> parentOverridden(VolumeRow clone) {
         return health.of(clone)
                 .fault(VolumeFault.Kind.PARENT_OVERRIDDEN)
                 .map(fault ->
-                        ProblemKind.PARENT_OVERRIDDEN.of(
+                        fault.asProblem(
+                                ProblemKind.PARENT_OVERRIDDEN,
                                 clone.name(),
-                                Advice.of(
-                                        "reads of volume '%s' may fail: %s; %s",
-                                        clone.name(), fault.cause(), fault.remedy(clone.name()))));
+                                "reads of volume '%s' may fail".formatted(clone.name())));
     }
 
     Problem writesWait(VolumeRow volume) {
         int copies = health.of(volume).usable();
-        return ProblemKind.WRITES_WAIT.of(
-                volume.name(),
-                Advice.of(
-                        "writes to volume '%s' wait: it has %s of the %s in-sync copies that it requires; bring back its other mirrors, or accept the risk with %s (command line of 0.4.0 or later)",
+        return ProblemKind.WRITES_WAIT
+                .of(
                         volume.name(),
-                        copies,
-                        volume.policy().minCopies(),
-                        Action.SET_MIN_COPIES.on(volume.name(), copies)));
+                        Advice.of(
+                                "writes to volume '%s' wait: it has %s of the %s in-sync copies that it requires; bring back its other mirrors, or accept the risk with %s (command line of 0.4.0 or later)",
+                                volume.name(),
+                                copies,
+                                volume.policy().minCopies(),
+                                Action.SET_MIN_COPIES.on(volume.name(), copies)))
+                .withCauses(causes(losses(volume)));
     }
 
     Problem degraded(VolumeRow volume) {
-        VolumeCondition condition = health.of(volume);
+        List<Loss> losses = losses(volume);
         String causes =
-                cause(
-                                "rolled back to an older state",
-                                servers(
-                                        volume,
-                                        (extent, at) -> extent.rolledBack().contains(at.mirror())))
-                        + cause("lost power", servers(condition, VolumeFault.Kind.SUSPECT))
-                        + cause(
-                                "bad blocks, which are being repaired",
-                                servers(condition, VolumeFault.Kind.MIRROR_DAMAGED))
-                        + cause(
-                                "not reachable",
-                                servers(
-                                        volume,
-                                        (extent, at) ->
-                                                health.missingDevices().contains(at.device())
-                                                        && !extent.retiring()
-                                                                .contains(at.mirror())));
+                losses.stream()
+                        .map(loss -> "; " + loss.text + ": " + Names.all(loss.servers))
+                        .collect(Collectors.joining());
         String name = Views.reference(tables, volume);
-        return ProblemKind.DEGRADED.of(
-                name,
-                "%s has %s of %s mirrors%s"
-                        .formatted(
-                                subject(volume, name),
-                                condition.usable(),
-                                volume.policy().mirrors(),
-                                causes.isEmpty() ? "; the others are being resynced" : causes));
+        return ProblemKind.DEGRADED
+                .of(
+                        name,
+                        "%s has %s of %s mirrors%s"
+                                .formatted(
+                                        subject(volume, name),
+                                        health.of(volume).usable(),
+                                        volume.policy().mirrors(),
+                                        causes.isEmpty()
+                                                ? "; the others are being resynced"
+                                                : causes))
+                .withCauses(causes(losses));
+    }
+
+    /** One reason for which mirrors on these servers are not usable. */
+    private record Loss(String kind, String text, Set<ServerId> servers) {}
+
+    private List<Loss> losses(VolumeRow volume) {
+        Set<ServerId> rolledBack =
+                servers(volume, (extent, at) -> extent.rolledBack().contains(at.mirror()));
+        Set<ServerId> unreachable =
+                servers(
+                        volume,
+                        (extent, at) ->
+                                health.missingDevices().contains(at.device())
+                                        && !extent.retiring().contains(at.mirror()));
+        return Stream.of(
+                        new Loss("rolled-back", "rolled back to an older state", rolledBack),
+                        new Loss(
+                                "power-loss",
+                                "lost power",
+                                servers(volume, VolumeFault.Kind.SUSPECT)),
+                        new Loss(
+                                "bad-blocks",
+                                "bad blocks, which are being repaired",
+                                servers(volume, VolumeFault.Kind.MIRROR_DAMAGED)),
+                        new Loss("unreachable", "not reachable", unreachable))
+                .filter(loss -> !loss.servers.isEmpty())
+                .toList();
+    }
+
+    private static List<Problem.Cause> causes(List<Loss> losses) {
+        return losses.stream()
+                .flatMap(loss ->
+                        loss.servers.stream()
+                                .map(server -> new Problem.Cause(loss.kind, server.name())))
+                .toList();
     }
 
     private static String subject(VolumeRow volume, String name) {
@@ -108,16 +134,13 @@ final class VolumeProblems {
                 : "volume '" + name + "'";
     }
 
-    private static String cause(String what, List<ServerId> servers) {
-        return servers.isEmpty() ? "" : "; " + what + ": " + Names.all(new TreeSet<>(servers));
+    private Set<ServerId> servers(VolumeRow volume, VolumeFault.Kind kind) {
+        return new TreeSet<>(
+                health.of(volume).fault(kind).map(VolumeFault::servers).orElse(List.of()));
     }
 
-    private static List<ServerId> servers(VolumeCondition condition, VolumeFault.Kind kind) {
-        return condition.fault(kind).map(VolumeFault::servers).orElse(List.of());
-    }
-
-    private List<ServerId> servers(VolumeRow volume, BiPredicate<ExtentRow, LocationRow> wanted) {
-        List<ServerId> servers = new ArrayList<>();
+    private Set<ServerId> servers(VolumeRow volume, BiPredicate<ExtentRow, LocationRow> wanted) {
+        Set<ServerId> servers = new TreeSet<>();
         for (ExtentId id : volume.extents()) {
             ExtentRow extent = tables.extents().require(id);
             extent.mirrors().stream()

@@ -85,14 +85,21 @@ public record ReplicationRow(
 
     /** Returns the age of the replica's content, or that of the group before its first point. */
     public long lagMillis(long nowMillis) {
-        return Math.max(
-                0,
-                nowMillis - (status.syncedMillis() == 0 ? createdMillis : status.syncedMillis()));
+        return Math.max(0, nowMillis - currentAsOf());
+    }
+
+    private long currentAsOf() {
+        return status.syncedMillis() == 0 ? createdMillis : status.syncedMillis();
     }
 
     public boolean isLate(long nowMillis) {
+        return nowMillis > lateAfterMillis();
+    }
+
+    /** The time after which the replica is late, unless it gets a point. */
+    public long lateAfterMillis() {
         long period = settings.every().seconds() * 1000;
-        return lagMillis(nowMillis) > Math.max(3 * period, period + GRACE_MILLIS);
+        return currentAsOf() + Math.max(3 * period, period + GRACE_MILLIS);
     }
 
     /** Whether neither cluster admits clients, as far as this one knows. */

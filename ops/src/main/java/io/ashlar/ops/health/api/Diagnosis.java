@@ -24,8 +24,7 @@ public record Diagnosis(
             @JsonPropertyDescription("What the cluster does about it by itself.") String recovery,
             @JsonPropertyDescription("What an operator can do; empty if nothing is needed.")
                     String advice,
-            @JsonPropertyDescription("When it began, if an event records that.")
-                    Optional<String> since,
+            @JsonPropertyDescription("When it began, if that is recorded.") Optional<String> since,
             @JsonPropertyDescription("The actions that it advises.")
                     Optional<List<Remedy>> remedies) {}
 

@@ -141,7 +141,7 @@ final class Announcements {
     }
 
     private static boolean isNotice(Announced key) {
-        return Situation.severity(Message.unseen(key)).compareTo(ProblemKind.Severity.NOTICE) >= 0;
+        return Situation.severity(key.kind()).compareTo(ProblemKind.Severity.NOTICE) >= 0;
     }
 
     /** Whether the absence of an announced problem proves its end. */

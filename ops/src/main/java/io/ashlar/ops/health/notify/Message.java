@@ -1,13 +1,14 @@
 package io.ashlar.ops.health.notify;
 
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.ashlar.common.config.Printable;
 import io.ashlar.metadata.model.Delivery;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.ops.report.Warning;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,9 +27,9 @@ record Message(
         String severity,
         String title,
         String text,
-        @JsonIgnoreProperties({"remedies", "detail"}) List<Problem> began,
+        List<Warning> began,
         List<Delivery.Announced> ended,
-        @JsonIgnoreProperties({"remedies", "detail"}) List<Problem> open) {
+        List<Warning> open) {
 
     /** The most lines of each list in the text. */
     private static final int MAX_LINES = 20;
@@ -79,13 +80,13 @@ record Message(
             List<Problem> open,
             boolean healthy) {
         String text =
-                section("Began", began.stream().map(Problem::message))
+                section("Began", Warning.of(began).stream().map(Warning::line))
                         + section("Ended", ended.stream().map(Message::name))
                         + section(
                                 "Still open",
-                                open.stream()
-                                        .filter(problem -> !began.contains(problem))
-                                        .map(Problem::message))
+                                Warning.of(open).stream()
+                                        .filter(Predicate.not(Warning.of(began)::contains))
+                                        .map(Warning::line))
                         + (healthy
                                 ? "No problem is left."
                                 : "'ashlar explain' shows the causes and what to do.");
@@ -94,7 +95,7 @@ record Message(
                 cluster,
                 began.isEmpty() ? "resolved" : "firing",
                 began.stream()
-                        .map(Situation::severity)
+                        .map(problem -> Situation.severity(problem.kind()))
                         .min(Comparator.naturalOrder())
                         .map(worst -> worst.name().toLowerCase(Locale.ROOT).replace('_', '-'))
                         .orElse("none"),
@@ -104,15 +105,15 @@ record Message(
                                         : name(Delivery.Announced.of(began.getFirst())))
                                 + (more == 0 ? "" : " and " + more + " more")),
                 text + footer(cluster),
-                began,
+                Warning.of(began),
                 ended,
-                open);
+                Warning.of(open));
     }
 
     /** Whether clients are affected, or data is at risk. */
     boolean isUrgent() {
         return began.stream()
-                .map(Situation::severity)
+                .map(problem -> Situation.severity(problem.kind()))
                 .anyMatch(one -> one.compareTo(ProblemKind.Severity.AT_RISK) <= 0);
     }
 

@@ -79,7 +79,7 @@ record Situation(
         Stream.concat(status.problems().stream(), others.stream())
                 .filter(problem ->
                         !problem.is(ProblemKind.MAINTENANCE) && !problem.is(ProblemKind.DEGRADED))
-                .sorted(Comparator.comparing(Situation::severity))
+                .sorted(Comparator.comparing(problem -> severity(problem.kind())))
                 .forEach(all::add);
         degraded(status).ifPresent(all::add);
         return new Situation(
@@ -141,18 +141,27 @@ record Situation(
 
     /** All degraded volumes are one problem, because the status lists only the first ones. */
     private static Optional<Problem> degraded(Answer.Status status) {
-        return status.problems().stream()
-                .filter(problem -> problem.is(ProblemKind.DEGRADED))
+        List<Problem> degraded =
+                status.problems().stream()
+                        .filter(problem -> problem.is(ProblemKind.DEGRADED))
+                        .toList();
+        return degraded.stream()
                 .findFirst()
                 .map(first ->
-                        ProblemKind.DEGRADED.of(
-                                "",
-                                status.volumesDegraded() <= 1
-                                        ? first.message()
-                                        : "%s volumes are degraded; for example, %s"
-                                                .formatted(
-                                                        status.volumesDegraded(),
-                                                        first.message())));
+                        ProblemKind.DEGRADED
+                                .of(
+                                        "",
+                                        status.volumesDegraded() <= 1
+                                                ? first.message()
+                                                : "%s volumes are degraded; for example, %s"
+                                                        .formatted(
+                                                                status.volumesDegraded(),
+                                                                first.message()))
+                                .withCauses(
+                                        degraded.stream()
+                                                .flatMap(problem -> problem.causes().stream())
+                                                .distinct()
+                                                .toList()));
     }
 
     private static boolean followsFromMaintenance(
@@ -192,12 +201,12 @@ record Situation(
                 && address.host().equalsIgnoreCase(server.peerAddress().host());
     }
 
-    static ProblemKind.Severity severity(Problem problem) {
-        if (problem.kind().equals(NO_QUORUM)) {
+    static ProblemKind.Severity severity(String kind) {
+        if (kind.equals(NO_QUORUM)) {
             return ProblemKind.Severity.STOPPED;
         }
-        return ProblemKind.withId(problem.kind()).isPresent()
-                ? ProblemKind.severityOf(problem.kind())
+        return ProblemKind.withId(kind).isPresent()
+                ? ProblemKind.severityOf(kind)
                 : ProblemKind.Severity.DEGRADED;
     }
 

@@ -99,6 +99,7 @@ class ScheduledBackupCliTest extends CommandRunner {
         assertTrue(out.contains("the scheduled backups of data fail or are overdue"), out);
         run("explain data");
         assertTrue(out.contains("the store is full"), out);
+        assertFalse(out.contains("since"), out);
 
         failure = "";
         succeeds("backup run data", "0s ago", "idle");
@@ -106,7 +107,10 @@ class ScheduledBackupCliTest extends CommandRunner {
         succeeds(
                 "volume show data",
                 "last good backup\n3h ago: first in /b\nscheduled every 1h to /b");
-        succeeds("status", "is overdue (every 1h)");
+        succeeds("status", "is overdue (every 1h)", " (since 20");
+        succeeds("status -o json", "\"since\"");
+        run("explain data");
+        assertTrue(out.contains("    since  20"), out);
     }
 
     @ParameterizedTest

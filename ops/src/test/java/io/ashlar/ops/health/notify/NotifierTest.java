@@ -18,6 +18,7 @@ import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.ops.report.Warning;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -221,6 +222,8 @@ final class NotifierTest {
     void aLostQuorumAndItsEndAreReportedAcrossRestarts() {
         down(3);
         after(30);
+        Warning degraded = messages.getLast().open().getLast();
+        assertEquals("unreachable", degraded.causes().orElseThrow().getFirst().kind());
         peer.leads = false;
         peer.knowsLeader = false;
         peer.hasAppliedLog = false;
@@ -235,7 +238,8 @@ final class NotifierTest {
         assertEquals(List.of("resolved: no-quorum (m1)"), after(60));
         assertEquals(
                 List.of("server-down", "degraded"),
-                messages.getLast().open().stream().map(Problem::kind).toList());
+                messages.getLast().open().stream().map(Warning::kind).toList());
+
         assertFalse(messages.getLast().text().contains("No problem is left"));
     }
 
