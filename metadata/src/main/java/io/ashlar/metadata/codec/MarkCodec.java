@@ -23,6 +23,13 @@ public final class MarkCodec {
      */
     public record Trailer(List<LogMark> marks, Optional<String> refusal) {}
 
+    /** The level of a client's release, and whether it accepts abridged views. */
+    public record Sender(int level, boolean abridgedViews) {
+        public boolean isTooOld() {
+            return level < ClusterVersion.MINIMUM.level();
+        }
+    }
+
     private MarkCodec() {}
 
     /** Returns the bytes to append to a message. */
@@ -79,10 +86,18 @@ public final class MarkCodec {
                 .toByteArray();
     }
 
-    /** Whether a request's sender accepts abridged views. */
-    public static boolean acceptsAbridgedViews(ByteBuffer request) {
+    /** Returns what a request tells of its sender. Clients of 0.3.0 and earlier tell no level. */
+    public static Sender sender(ByteBuffer request) {
         return Parsing.parse(
-                "trailer", Requests.Trailer.parser(), request, Requests.Trailer::getAbridgedViews);
+                "trailer",
+                Requests.Trailer.parser(),
+                request,
+                p ->
+                        new Sender(
+                                p.getClientLevel() == 0
+                                        ? ClusterVersion.V0_3_0.level()
+                                        : p.getClientLevel(),
+                                p.getAbridgedViews()));
     }
 
     /** Returns the peer that a request is meant for; empty if any peer may answer. */

@@ -1,24 +1,34 @@
 package io.ashlar.metadata.raft;
 
+import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.codec.Ask;
+import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.codec.ReplyCodec;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.proto.Requests;
 import io.ashlar.metadata.raft.protocol.Group;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -82,6 +92,45 @@ final class OldProcessTest {
                 return client.ask(new Query.ShowStatus(), Answer.Status.class).serversAlive() == 0;
             });
         }
+    }
+
+    @Test
+    void anOldClientIsRefusedAndOneWithoutALevelIsNot() throws IOException {
+        int old = ClusterVersion.MINIMUM.level() - 1;
+        byte[] status = BatchCodec.ofAsks(List.of(new Ask.Of(new Query.ShowStatus())));
+        byte[] create = BatchCodec.ofCommands(List.of(createVolume("db", 1 << 20, 1)));
+        try (TestGroup group = new TestGroup(directory, config -> config).startAll();
+                RaftMetadataClient client = group.client();
+                RaftClient raw =
+                        RaftClient.newBuilder()
+                                .setProperties(new RaftProperties())
+                                .setRaftGroup(Group.of(group.addresses()))
+                                .build()) {
+            TestGroup.registerServers(client, 1);
+
+            assertThrows(StateMachineException.class, () -> raw.io().send(from(old, create)));
+            assertEquals(Optional.empty(), client.findVolume("db"));
+            assertEquals(
+                    List.of(
+                            new Reply.Answered(
+                                    new Answer.Rejected(
+                                            ErrorCode.WRONG_VERSION,
+                                            "this client runs a release before 0.3.0, which cannot work with the cluster: upgrade it to 0.4.0"))),
+                    BatchCodec.answers(
+                            raw.io()
+                                    .sendReadOnly(from(old, status))
+                                    .getMessage()
+                                    .getContent()
+                                    .asReadOnlyByteBuffer()));
+
+            assertTrue(raw.io().send(from(0, create)).isSuccess());
+            assertTrue(client.findVolume("db").isPresent());
+        }
+    }
+
+    private static Message from(int level, byte[] request) {
+        byte[] trailer = Requests.Trailer.newBuilder().setClientLevel(level).build().toByteArray();
+        return Message.valueOf(ByteString.copyFrom(request).concat(ByteString.copyFrom(trailer)));
     }
 
     private static Answer.Heard heartbeat(RaftMetadataClient client, int level) {

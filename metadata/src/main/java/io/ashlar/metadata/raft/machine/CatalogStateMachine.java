@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft.machine;
 
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.AbridgedViews;
@@ -16,6 +17,7 @@ import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.codec.Ask;
 import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.codec.MarkCodec;
+import io.ashlar.metadata.codec.MarkCodec.Sender;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.codec.ReplyCodec;
 import io.ashlar.metadata.event.Event;
@@ -236,6 +238,9 @@ public final class CatalogStateMachine extends BaseStateMachine {
 
     private Optional<PlannedEntry> plan(RaftClientRequest request) {
         try {
+            if (sender(request.getMessage()).isTooOld()) {
+                return Optional.empty(); // its next read is refused
+            }
             List<Command> commands =
                     BatchCodec.commands(request.getMessage().getContent().asReadOnlyByteBuffer());
             GroupState group = leadership.group(getLastAppliedTermIndex().getIndex());
@@ -292,17 +297,19 @@ public final class CatalogStateMachine extends BaseStateMachine {
                     replies.size() == 1 ? abridged(replies.getFirst()) : new Reply.Stale(), false);
         }
         own.plans().stream().flatMap(Optional::stream).forEach(this::ended);
-        UnaryOperator<Reply> form = formFor(transaction.getClientRequest().getMessage());
+        UnaryOperator<Reply> form = formFor(sender(transaction.getClientRequest().getMessage()));
         return own.asked() == 1
                 ? CommandReply.of(form.apply(replies.getFirst()), true)
                 : CommandReply.of(own.replies(replies).stream().map(form).toList());
     }
 
-    /** Returns the conversion of replies to the form that a request asks for. */
-    private static UnaryOperator<Reply> formFor(Message request) {
-        return MarkCodec.acceptsAbridgedViews(request.getContent().asReadOnlyByteBuffer())
-                ? CatalogStateMachine::abridged
-                : UnaryOperator.identity();
+    private static Sender sender(Message request) {
+        return MarkCodec.sender(request.getContent().asReadOnlyByteBuffer());
+    }
+
+    /** Returns the conversion of replies to the form that a client asks for. */
+    private static UnaryOperator<Reply> formFor(Sender sender) {
+        return sender.abridgedViews() ? CatalogStateMachine::abridged : UnaryOperator.identity();
     }
 
     private static Reply abridged(Reply reply) {
@@ -332,7 +339,15 @@ public final class CatalogStateMachine extends BaseStateMachine {
         Reply reply;
         try {
             List<Ask> asks = BatchCodec.asks(request.getContent().asReadOnlyByteBuffer());
-            UnaryOperator<Reply> form = formFor(request);
+            Sender sender = sender(request);
+            // A client takes the refusal of ShowVersions to mean that the leader is too old.
+            if (sender.isTooOld() && !(asks.getFirst() instanceof Ask.Of(Query.ShowVersions _))) {
+                throw new StorageException(
+                        ErrorCode.WRONG_VERSION,
+                        "this client runs a release before %s, which cannot work with the cluster: upgrade it to %s"
+                                .formatted(ClusterVersion.MINIMUM, ClusterVersion.LATEST));
+            }
+            UnaryOperator<Reply> form = formFor(sender);
             if (asks.size() > 1 && leads) {
                 byte[] replies =
                         BatchCodec.ofAnswers(
