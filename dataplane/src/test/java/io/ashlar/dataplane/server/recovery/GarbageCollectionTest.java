@@ -67,6 +67,7 @@ final class GarbageCollectionTest {
         final Set<MirrorId> needed = new HashSet<>();
         Map<VolumeId, Set<SnapshotId>> ended = Map.of();
         boolean hasGolden = true;
+        boolean checked = true;
         List<DeviceId> devices = List.of(DEVICE);
         Runnable check = () -> {};
 
@@ -128,7 +129,7 @@ final class GarbageCollectionTest {
 
         @Override
         public boolean covers(List<DeviceId> open) {
-            return true;
+            return checked;
         }
 
         @Override
@@ -166,6 +167,18 @@ final class GarbageCollectionTest {
 
         assertEquals(Set.of(OF_PARENT.id(), OF_CLONE.id()), server.hosted.keySet());
         assertFalse(server.hasGolden);
+    }
+
+    @Test
+    void freesNothingUntilTheDevicesAreCheckedForARollback() {
+        server.host(OTHER, false);
+        server.checked = false;
+        garbage.run();
+        assertEquals(Set.of(OTHER.id()), server.hosted.keySet());
+
+        server.checked = true;
+        garbage.run();
+        assertEquals(Set.of(), server.hosted.keySet());
     }
 
     @Test

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.server.ScriptedClient;
 import io.ashlar.dataplane.server.control.Notices;
@@ -74,6 +75,20 @@ final class MirrorRollbackCheckTest {
         assertFalse(check.due());
         serversChanged(2);
         assertTrue(check.due());
+    }
+
+    @Test
+    void aHeartbeatWithoutANoticeMakesNoDeviceCountAsChecked() {
+        MirrorRollbackCheck check = check(new Answer.InSyncMirrors(List.of(), 0));
+        List<DeviceId> devices = List.of(device.device());
+
+        notices.heard(Optional.empty()); // as after an election
+        check.run();
+        assertFalse(check.covers(devices));
+
+        serversChanged(1);
+        check.run();
+        assertTrue(check.covers(devices));
     }
 
     @Test
