@@ -72,10 +72,14 @@ public final class Poller<A, T extends Task<A, ?>> {
      *     faster. A refusal does not keep the other requests from being sent
      */
     public Duration step() {
+        return step(System.nanoTime());
+    }
+
+    Duration step(long nowNanos) {
         TaskKind.Poll<T> poll = kind.poll();
         releaseAllBut(poll.claimed());
         List<StorageException> refusals = new ArrayList<>();
-        poll.claimed().forEach(task -> attempt(() -> advance(task), refusals));
+        poll.claimed().forEach(task -> attempt(() -> advance(task, nowNanos), refusals));
         if (worker.hasRoom()) {
             poll.claims().forEach(command -> attempt(() -> claim(command), refusals));
         }
@@ -114,7 +118,7 @@ public final class Poller<A, T extends Task<A, ?>> {
         }
     }
 
-    private void advance(T latest) {
+    private void advance(T latest, long nowNanos) {
         Optional<T> known = worker.find(latest.subject());
         if (known.isEmpty()) {
             start(latest);
@@ -131,9 +135,7 @@ public final class Poller<A, T extends Task<A, ?>> {
         History history = histories.computeIfAbsent(task.subject(), _ -> new History());
         // A report may end the claim, which only the next poll shows.
         boolean retry =
-                history.reported
-                        && task.failure().isPresent()
-                        && history.retry.ready(System.nanoTime());
+                history.reported && task.failure().isPresent() && history.retry.ready(nowNanos);
         if (!history.reported) {
             task.report();
             record(task, history);

@@ -109,14 +109,20 @@ class PollerTest {
     }
 
     @Test
-    void aFailedTaskIsRetriedButNotInTheStepThatReportsIt() throws InterruptedException {
+    void aFailedTaskIsRetriedAfterItsBackoffButNotInTheStepThatReportsIt() {
         failing = true;
         claims.put("a", 1);
         Probe first = step("a");
         finish(first);
-        Thread.sleep(Duration.ofSeconds(1));
-        assertEquals(first, step("a"));
-        assertTrue(step("a").isRunning());
+        long afterBackoff = first.endedNanos() + Duration.ofSeconds(1).toNanos();
+        for (long now : List.of(afterBackoff, first.endedNanos())) {
+            poller.step(now);
+            assertEquals(List.of(first), worker.tasks());
+        }
+        assertEquals(List.of("report a"), events);
+
+        poller.step(afterBackoff);
+        assertTrue(worker.find("a").orElseThrow().isRunning());
     }
 
     @Test
