@@ -366,7 +366,8 @@ public sealed interface Query {
      * Lists the rewrites that have not ended. Answered with {@code Rewrites}.
      *
      * @param volume the only volume to consider
-     * @param id a rewrite of that volume, of which the answer tells whether it has finished
+     * @param id a rewrite of that volume, of which the answer tells whether it has finished.
+     *     Without a volume, this rewrite is also listed if an undelete would bring it back
      */
     record ListRewrites(Optional<VolumeId> volume, Optional<UUID> id) implements Query {}
 

@@ -2,11 +2,17 @@ package io.ashlar.ops.backup;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.SourceStatus;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeVersion;
+import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.backup.store.Backup;
 import io.ashlar.ops.backup.store.BackupStoreAccess;
 import io.ashlar.ops.backup.store.Backups;
@@ -16,9 +22,9 @@ import io.ashlar.ops.backup.store.StoreLocation;
 import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.source.SourceImage;
 import io.ashlar.ops.volume.NewSource;
-import io.ashlar.ops.volume.VolumeRewrite;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -37,6 +43,9 @@ record InstantRestore(
         RewriteSource source,
         Consumer<String> warnings) {
 
+    /** Marks the value of {@link Labels#RESTORED_BY} if only the volume's data is complete. */
+    private static final String PENDING = "pending-";
+
     /**
      * Returns once the volume can be used, and has its labels and schedules. If no runner can read
      * the backup, the volume is deleted again. Until then a label marks the volume, so that a call
@@ -45,7 +54,7 @@ record InstantRestore(
      * @param job the same for all attempts of a job; empty for a command
      */
     void run(String name, Optional<UUID> job, long minimumBytes, RestoreOptions wanted) {
-        UUID request = job.orElseGet(this::commandId);
+        UUID request = job.orElseGet(() -> commandId(source));
         var _ = StoreLocation.of(store.location()); // refuses a location that cannot be recorded
         Optional<VolumeRow> existing = cluster.findVolume(name);
         if (existing.filter(volume -> BackupRestore.hasRestored(request, volume)).isPresent()) {
@@ -65,14 +74,54 @@ record InstantRestore(
         VolumeRow volume =
                 existing.orElseGet(
                         () -> create(name, Math.max(minimumBytes, backup.size()), saved, initial));
-        new Inheritance(cluster, store, backup, saved, marked, warnings).complete(volume);
+        // A volume that is deleted again must not have taken its original's NVMe UUID.
         new VolumeSources(cluster).awaitStart(volume, existing.isEmpty(), warnings);
+        new Inheritance(cluster, store, backup, saved, marked, warnings).complete(volume);
         warnUnlessHeld(volume);
-        VolumeRewrite.markRestored(cluster, name, job.orElseGet(UUID::randomUUID));
+        cluster.submit(
+                markRestored(
+                        cluster.volume(name, volume.id()).volume(),
+                        job.orElseGet(UUID::randomUUID).toString()),
+                Answer.Volume.class);
+    }
+
+    /** Whether the restore that has created a volume must be repeated to complete it. */
+    static boolean isUnfinished(VolumeRow volume) {
+        return volume.labels().containsKey(Labels.RESTORING)
+                || volume.labels().getOrDefault(Labels.RESTORED_BY, "").startsWith(PENDING);
+    }
+
+    /**
+     * Lets a volume that has copied its source be backed up, even if its restore was interrupted.
+     * That restore can still be repeated. Only it knows which labels, schedules and NVMe UUID the
+     * volume may inherit.
+     *
+     * @throws StorageException {@code CONFLICT} if the volume changes meanwhile
+     */
+    static void copyEnded(ClusterAccess cluster, SourceRow row) {
+        cluster.findView(new Query.ReadVolume(row.volume()))
+                .map(VolumeView::volume)
+                .filter(volume -> volume.live() && volume.labels().containsKey(Labels.RESTORING))
+                .ifPresent(volume ->
+                        cluster.submit(
+                                new Command.IfMatch(
+                                        volume.name(),
+                                        List.of(VolumeVersion.of(volume).tag()),
+                                        markRestored(volume, pending(row.source()))),
+                                Answer.Volume.class));
+    }
+
+    private static Command markRestored(VolumeRow volume, String by) {
+        return new Command.SetLabels(
+                volume.name(), Map.of(Labels.RESTORED_BY, by), Set.of(Labels.RESTORING));
+    }
+
+    private static String pending(RewriteSource source) {
+        return PENDING + commandId(source);
     }
 
     /** Lets a repeated command recognize its volume after the copy has ended. */
-    private UUID commandId() {
+    private static UUID commandId(RewriteSource source) {
         return UUID.nameUUIDFromBytes(
                 ("instant " + source.name() + " " + source.version())
                         .getBytes(StandardCharsets.UTF_8));
@@ -97,6 +146,7 @@ record InstantRestore(
 
     private boolean isInterrupted(VolumeRow volume, UUID request) {
         return BackupRestore.isRestoring(request, volume)
+                || pending(source).equals(volume.labels().get(Labels.RESTORED_BY))
                 || (volume.labels().containsKey(Labels.RESTORING)
                         && new VolumeSources(cluster)
                                 .find(volume.id())

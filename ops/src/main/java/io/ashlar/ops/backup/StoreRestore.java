@@ -2,7 +2,6 @@ package io.ashlar.ops.backup;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -97,6 +96,6 @@ public final class StoreRestore {
      * volume, or fails.
      */
     private static boolean isStarting(VolumeRow volume) {
-        return volume.labels().containsKey(Labels.RESTORING);
+        return InstantRestore.isUnfinished(volume);
     }
 }

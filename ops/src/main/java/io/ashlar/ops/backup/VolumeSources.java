@@ -30,6 +30,7 @@ import io.ashlar.ops.volume.BlockedCopies;
 import io.ashlar.ops.volume.RestoreHolds;
 import io.ashlar.ops.volume.VolumeDeletion;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -123,7 +124,10 @@ public record VolumeSources(ClusterAccess cluster) {
         String reason = startFailure(source);
         try {
             deleteEvenIfProtected(volume);
-            remove(source.row(), warnings);
+            // A tenant's volume can be undeleted, and needs its backup until it is purged.
+            find(volume.id())
+                    .filter(left -> left.state() == State.ENDED)
+                    .ifPresent(left -> remove(left.row(), warnings));
             return new StorageException(ErrorCode.UNAVAILABLE, reason);
         } catch (StorageException e) {
             return new StorageException(
@@ -156,10 +160,28 @@ public record VolumeSources(ClusterAccess cluster) {
         }
     }
 
+    /**
+     * Cleans up after a source that its volume no longer needs.
+     *
+     * @return why the backup's hold was not released. The source's row then stays
+     */
+    public Optional<String> cleanUp(SourceRow row) {
+        InstantRestore.copyEnded(cluster, row);
+        List<String> warnings = new ArrayList<>();
+        RestoreHolds.release(cluster, row.id(), row.source(), warnings::add);
+        if (warnings.isEmpty()) {
+            cluster.submit(new Command.RemoveSource(row.volume()), Answer.Done.class);
+        }
+        return warnings.stream().findFirst();
+    }
+
     /** Does a runner's cleanup, for a source that no runner can reach. */
     private void remove(SourceRow row, Consumer<String> warnings) {
-        RestoreHolds.release(cluster, row.id(), row.source(), warnings);
-        cluster.submit(new Command.RemoveSource(row.volume()), Answer.Done.class);
+        cleanUp(row)
+                .ifPresent(warning -> {
+                    warnings.accept(warning);
+                    cluster.submit(new Command.RemoveSource(row.volume()), Answer.Done.class);
+                });
     }
 
     /**

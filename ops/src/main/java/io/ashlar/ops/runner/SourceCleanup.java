@@ -1,21 +1,19 @@
 package io.ashlar.ops.runner;
 
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.time.Backoff;
 import io.ashlar.metadata.model.SourceProgress;
 import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.SourceStatus;
+import io.ashlar.ops.backup.VolumeSources;
 import io.ashlar.ops.cluster.ClusterAccess;
-import io.ashlar.ops.volume.RestoreHolds;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Optional;
 
 /** Releases the hold of a source that its volume no longer needs, and then removes its row. */
 final class SourceCleanup extends SourceTask {
 
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
-
+    private final Backoff backoff = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30));
     private final ClusterAccess cluster;
     private final SourceRow row;
     private volatile String failure = "";
@@ -34,14 +32,16 @@ final class SourceCleanup extends SourceTask {
     @Override
     protected Boolean run() throws InterruptedException {
         while (true) {
-            List<String> warnings = new ArrayList<>();
-            RestoreHolds.release(cluster, row.id(), row.source(), warnings::add);
-            if (warnings.isEmpty()) {
-                cluster.submit(new Command.RemoveSource(row.volume()), Answer.Done.class);
-                return true;
+            try {
+                Optional<String> obstacle = new VolumeSources(cluster).cleanUp(row);
+                if (obstacle.isEmpty()) {
+                    return true;
+                }
+                failure = obstacle.get();
+            } catch (StorageException e) {
+                failure = String.valueOf(e.getMessage());
             }
-            failure = warnings.getFirst();
-            Thread.sleep(RETRY_DELAY);
+            Thread.sleep(backoff.next());
         }
     }
 }

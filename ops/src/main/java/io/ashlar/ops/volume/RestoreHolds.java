@@ -48,14 +48,23 @@ public final class RestoreHolds {
         }
     }
 
-    /** If the metadata group does not answer, the hold stays. */
     private static void releaseUnlessRecorded(ClusterAccess cluster, BackupHold hold, UUID id) {
+        if (!mayBeRecorded(cluster, id)) {
+            hold.release();
+        }
+    }
+
+    /**
+     * Whether a rewrite is recorded, also with a volume that can be undeleted, or the metadata
+     * group does not answer.
+     */
+    static boolean mayBeRecorded(MetadataClient metadata, UUID id) {
+        Query query = new Query.ListRewrites(Optional.empty(), Optional.of(id));
         try {
-            if (recorded(cluster).stream().noneMatch(row -> row.id().equals(id))) {
-                hold.release();
-            }
+            return metadata.ask(query, Answer.Rewrites.class).rows().stream()
+                    .anyMatch(row -> row.id().equals(id));
         } catch (StorageException _) {
-            // 'ashlar backup release' releases it.
+            return true; // 'ashlar backup release' releases its hold
         }
     }
 

@@ -55,7 +55,7 @@ public final class VolumeDeletion {
 
     /**
      * Deletes the volume. That ends its restore, if it has one, and releases the hold on the
-     * backup.
+     * backup, unless an undelete would bring back a partly restored volume.
      *
      * @throws StorageException {@code IN_USE} if clients stay attached
      */
@@ -63,7 +63,8 @@ public final class VolumeDeletion {
         Optional<RewriteRow> restore = restoreOf(command.name());
         Answer.Done done =
                 Heartbeats.outwait(() -> Answers.expect(submit(command), Answer.Done.class));
-        restore.ifPresent(row -> RestoreHolds.release(cluster, row.id(), row.source(), warnings));
+        restore.filter(row -> !RestoreHolds.mayBeRecorded(cluster, row.id()))
+                .ifPresent(row -> RestoreHolds.release(cluster, row.id(), row.source(), warnings));
         return done;
     }
 

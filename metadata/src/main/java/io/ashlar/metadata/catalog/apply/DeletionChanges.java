@@ -65,6 +65,8 @@ final class DeletionChanges {
                         : RewriteChanges.remove(tables, volume),
                 keepSnapshots);
         kept.ifPresent(row -> tables.table(Schema.DELETED_VOLUMES).remove(row.key()));
+        kept.flatMap(row -> row.saved().rewrite())
+                .ifPresent(row -> SourceChanges.leaveHoldToRunner(tables, row));
     }
 
     static Outcome softDeleted(Tables tables, Event.VolumeSoftDeleted e) {

@@ -6,13 +6,18 @@ import io.ashlar.metadata.catalog.apply.Outcome.Applied;
 import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.Origin;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.metadata.model.SourceProgress;
 import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Table;
 import io.ashlar.metadata.table.Tables;
+import java.util.List;
 import java.util.Optional;
 
 /** Applies the events of external sources. */
@@ -28,6 +33,27 @@ final class SourceChanges {
         tables.volumes().put(id, view.volume().withOrigin(Optional.of(Origin.external(id))));
         tables.table(Schema.SOURCES).put(id, row.of(id));
         return new Applied(new Answer.Volume(Views.ofNew(tables, id)));
+    }
+
+    /**
+     * Records the backup of a purged volume's unfinished restore as a source that has ended, so
+     * that a runner releases its hold. Peers of release 0.3.0 would not write that row.
+     */
+    static void leaveHoldToRunner(Tables tables, RewriteRow restore) {
+        if (restore.source().kind() == RewriteSource.Kind.RESTORE
+                && tables.version().isAtLeast(ClusterVersion.V0_4_0)) {
+            SourceRow row =
+                    new SourceRow(
+                            restore.volume(),
+                            restore.id(),
+                            restore.source(),
+                            List.of(),
+                            List.of(),
+                            Optional.empty(),
+                            SourceProgress.initial(List.of()),
+                            0);
+            tables.table(Schema.SOURCES).put(row.volume(), row);
+        }
     }
 
     static Outcome changed(Tables tables, Event.SourceChanged e) {

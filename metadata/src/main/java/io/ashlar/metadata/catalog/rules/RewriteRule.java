@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /** Lookups on rewrites, shared by planning, applying and queries. */
 public final class RewriteRule {
@@ -57,9 +58,20 @@ public final class RewriteRule {
         return new Answer.Rewrites(
                 q.volume()
                         .map(id -> tables.rewrites().get(id).stream().toList())
-                        .orElseGet(() -> tables.rewrites().rows()),
+                        .orElseGet(() ->
+                                Stream.concat(
+                                                tables.rewrites().rows().stream(),
+                                                q.id().stream()
+                                                        .flatMap(id -> ofDeletedVolume(tables, id)))
+                                        .toList()),
                 q.volume().isPresent() && q.id().flatMap(tables.requests()::get).equals(q.volume()),
                 nowMillis);
+    }
+
+    private static Stream<RewriteRow> ofDeletedVolume(TablesView tables, UUID id) {
+        return tables.table(Schema.DELETED_VOLUMES).rows().stream()
+                .flatMap(deleted -> deleted.saved().rewrite().stream())
+                .filter(row -> row.id().equals(id));
     }
 
     /**
