@@ -4,11 +4,12 @@ import io.ashlar.common.block.Blocks;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
- * Decides when the requests to one runner's sources may run. The background copies yield to the
- * reads for which clients wait, and only two run at a time, so that their read-ahead fits into the
- * cache. The others take turns with them. Thread-safe.
+ * Decides when the requests to one runner's sources may run. A background copy yields to the reads
+ * of its own volume's clients, for at most a third of its time. Only two copies run at a time, so
+ * that their read-ahead fits into the cache. The others take turns with them. Thread-safe.
  */
 public final class CopySchedule {
 
@@ -25,7 +26,11 @@ public final class CopySchedule {
 
     private static final int EXTRA_BLOCKS = 64;
 
-    /** A copy yields no longer than this, so that it ends even if clients never pause. */
+    /**
+     * Before a read, a copy yields for at most the duration of its previous step divided by this.
+     */
+    private static final int YIELD_DIVISOR = 2;
+
     private static final Duration LONGEST_YIELD = Duration.ofMillis(500);
 
     private static final Duration TURN = Duration.ofSeconds(30);
@@ -34,25 +39,13 @@ public final class CopySchedule {
     private static final Duration IDLE = Duration.ofSeconds(2);
 
     private final Semaphore slots = new Semaphore(CONCURRENT_COPIES, true);
-    private final Object clients = new Object();
     private final Semaphore memory = new Semaphore(MEMORY_BYTES, true);
     private final Semaphore extraMemory = new Semaphore(MEMORY_BYTES);
-    private int clientReads;
+    private final LongSupplier clock;
 
-    private void countClientReads(int change) {
-        synchronized (clients) {
-            clientReads += change;
-            clients.notifyAll();
-        }
-    }
-
-    private void yieldToClients() throws InterruptedException {
-        long deadline = System.nanoTime() + LONGEST_YIELD.toNanos();
-        synchronized (clients) {
-            while (clientReads > 0 && deadline - System.nanoTime() > 0) {
-                TimeUnit.NANOSECONDS.timedWait(clients, deadline - System.nanoTime());
-            }
-        }
+    /** The clock is monotonic, in nanoseconds. */
+    public CopySchedule(LongSupplier clock) {
+        this.clock = clock;
     }
 
     /** The share of one source. */
@@ -64,6 +57,10 @@ public final class CopySchedule {
         private boolean closed;
         private long heldSince;
         private long usedAt;
+        private int clientReads;
+
+        /** When the copy last began a read. Its step lasts until it asks for the next. */
+        private long stepSince = clock.getAsLong();
 
         /**
          * Runs a read of this many blocks for which a client waits, once there is memory for it.
@@ -118,14 +115,32 @@ public final class CopySchedule {
             }
         }
 
+        private synchronized void countClientReads(int change) {
+            clientReads += change;
+            if (clientReads == 0) {
+                notifyAll();
+            }
+        }
+
+        private synchronized void yieldToClients() throws InterruptedException {
+            long nanos =
+                    Math.min(
+                            (clock.getAsLong() - stepSince) / YIELD_DIVISOR,
+                            LONGEST_YIELD.toNanos());
+            if (clientReads > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, nanos);
+            }
+            stepSince = clock.getAsLong();
+        }
+
         private synchronized void fetched() {
             fetching = false;
-            usedAt = System.nanoTime();
+            usedAt = clock.getAsLong();
         }
 
         private synchronized boolean keep() {
             fetching = true;
-            usedAt = System.nanoTime();
+            usedAt = clock.getAsLong();
             if (usedAt - heldSince > TURN.toNanos() && slots.hasQueuedThreads()) {
                 release();
             }
@@ -137,7 +152,7 @@ public final class CopySchedule {
                 slots.release();
             } else {
                 held = true;
-                heldSince = System.nanoTime();
+                heldSince = clock.getAsLong();
                 usedAt = heldSince;
             }
         }
@@ -146,7 +161,7 @@ public final class CopySchedule {
          * Gives up the turn if the copy is idle or its source hangs. Call it about every second.
          */
         public synchronized void tick() {
-            if (System.nanoTime() - usedAt > (fetching ? TURN : IDLE).toNanos()) {
+            if (clock.getAsLong() - usedAt > (fetching ? TURN : IDLE).toNanos()) {
                 release();
             }
         }
