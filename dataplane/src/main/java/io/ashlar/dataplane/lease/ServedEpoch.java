@@ -3,6 +3,7 @@ package io.ashlar.dataplane.lease;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.crypt.BlockCipher;
+import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
@@ -42,6 +43,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -91,6 +93,9 @@ public final class ServedEpoch {
 
     /** The location of each mirror. */
     private final Map<MirrorId, LocationRow> locations = new HashMap<>();
+
+    /** The latest flush of each extent, if the volume has an external source. */
+    private final Map<ExtentId, ExtentFlush> flushes = new LinkedHashMap<>();
 
     /** Present once the volume is known to be deleted and not yet trimmed. */
     private Optional<DeletedVolumeTrim> trim = Optional.empty();
@@ -499,7 +504,30 @@ public final class ServedEpoch {
         }
         reportingCopy = true;
         external.ifPresentOrElse(
-                origin -> origin.afterLastCheck(this::reportCopy), this::reportCopy);
+                origin ->
+                        origin.afterLastCheck(() -> reportCopyAfter(List.copyOf(flushes.values()))),
+                this::reportCopy);
+    }
+
+    /**
+     * Records the copy's flushes first. A mirror that is later rolled back to before them is then
+     * detected even if it is the only member (H33), and does not serve zeros.
+     */
+    private void reportCopyAfter(List<ExtentFlush> unrecorded) {
+        if (unrecorded.isEmpty()) {
+            reportCopy();
+            return;
+        }
+        int count = Math.min(unrecorded.size(), ExtentFlush.MAX_PER_REPORT);
+        submit(
+                new Command.RecordFlushes(unrecorded.subList(0, count)),
+                answer -> {
+                    if (answer instanceof Answer.Done) {
+                        reportCopyAfter(unrecorded.subList(count, unrecorded.size()));
+                    } else {
+                        reportingCopy = false;
+                    }
+                });
     }
 
     private void reportCopy() {
@@ -581,6 +609,9 @@ public final class ServedEpoch {
         @Override
         public void flushed(ExtentFlush flush) {
             context.control().flushed(flush);
+            if (external.isPresent()) {
+                flushes.put(flush.extent(), flush);
+            }
         }
 
         @Override

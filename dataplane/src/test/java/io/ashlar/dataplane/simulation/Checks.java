@@ -85,6 +85,7 @@ final class Checks implements Checker {
                         new P8FullIsNotAFailure(world),
                         new PositionsMeanOneContent(world),
                         new MembersAgree(world),
+                        new SourceDataIsKept(world),
                         new TailsAreKept(),
                         new RollbacksAreReal(world),
                         new ClientsAreDetached(),

@@ -67,6 +67,20 @@ final class CloneBugs {
         }
     }
 
+    /** A mirror that has missed a part of the copy drops the origin from its label. */
+    static final class StaleMirrorRelabelled implements BugInjector {
+        @Override
+        public void arrive(ServerProcess at, long link, ToMirror message) {
+            at.received(link, message);
+            if (message.request() instanceof MirrorRequest.Fence fence) {
+                at.server()
+                        .device()
+                        .mirror(message.mirror())
+                        .ifPresent(mirror -> mirror.relabel(fence.label()));
+            }
+        }
+    }
+
     /** Passes each reply of a runner through a step that may change it. */
     private record Intercepted(
             ModelRunner runner, BiFunction<SourceRequest, SourceReply, SourceReply> step)

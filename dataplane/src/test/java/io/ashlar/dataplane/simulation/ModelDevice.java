@@ -276,7 +276,8 @@ final class ModelDevice implements DeviceStore {
         }
         if (asked.request() instanceof StoreRequest.Create create) {
             mirrors.computeIfAbsent(
-                    asked.mirror(), m -> new ModelMirror(m, create.label(), skipsZeros));
+                            asked.mirror(), m -> new ModelMirror(m, create.label(), skipsZeros))
+                    .relabel(create.label());
             return DONE;
         }
         ModelMirror mirror = mirrors.get(asked.mirror());

@@ -15,11 +15,13 @@ import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.journal.RunQuery;
 import io.ashlar.dataplane.journal.ZeroRun;
+import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.Standing;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
+import io.ashlar.metadata.model.Origin;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -66,7 +68,7 @@ final class ModelMirror {
     private static final StoredBlock[] NO_CELLS = {};
 
     private final MirrorId id;
-    private final MirrorLabel label;
+    private MirrorLabel label;
     private final boolean skipsZeros;
     private final StoredBlock[] cells;
     private BitSet touched = new BitSet();
@@ -93,6 +95,13 @@ final class ModelMirror {
 
     MirrorId id() {
         return id;
+    }
+
+    /** Only a label with an external source is replaced, so that other seeds keep their runs. */
+    void relabel(MirrorLabel next) {
+        if (label.lineage().flatMap(Lineage::origin).filter(Origin::isExternal).isPresent()) {
+            label = next;
+        }
     }
 
     Standing standing() {

@@ -8,9 +8,11 @@ import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.lease.OriginSource;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.rules.FlattenRule;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.table.TablesView;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -94,12 +96,8 @@ final class ModelOrigin implements OriginSource {
         if (world.standsAlone(world.volume(row.id()))) {
             return view;
         }
-        Origin origin =
-                ModelRunner.happenIn(world.seed())
-                        ? Origin.external(row.id())
-                        : new Origin(row.id(), new SnapshotId(1), 1);
         return new VolumeView(
-                row.withOrigin(Optional.of(origin)),
+                withOrigin(row, world),
                 view.extents(),
                 view.locations(),
                 view.servers(),
@@ -108,24 +106,39 @@ final class ModelOrigin implements OriginSource {
                 row.lease().epoch() >= FLATTEN_EPOCH);
     }
 
-    private static boolean allInSync(CoordinatorEpoch coordinatorEpoch) {
-        return coordinatorEpoch.volume().extents().stream()
-                .map(coordinatorEpoch.world()::row)
-                .allMatch(row -> row.inSync().containsAll(row.mirrors()));
+    private static VolumeRow withOrigin(VolumeRow row, World world) {
+        Origin origin =
+                ModelRunner.happenIn(world.seed())
+                        ? Origin.external(row.id())
+                        : new Origin(row.id(), new SnapshotId(1), 1);
+        return row.withOrigin(Optional.of(origin));
     }
 
-    /** Reports the copy, which is accepted if the epoch is current and all mirrors are in sync. */
+    private static boolean mayLeave(Volume volume, World world) {
+        TablesView tables = world.metadata().tables();
+        return FlattenRule.mayLeaveOrigin(
+                tables, withOrigin(tables.volumes().require(volume.id()), world));
+    }
+
+    /**
+     * Reports the copy, which is accepted if the epoch is current and enough mirrors are in sync.
+     */
     static void copied(CoordinatorEpoch coordinatorEpoch, Consumer<Answer> answer) {
         World world = coordinatorEpoch.world();
         world.eventQueue()
                 .after(
                         world.rng().skewed(Nanos.millis(1), Nanos.seconds(1)),
                         () -> {
-                            if (world.current(coordinatorEpoch) && allInSync(coordinatorEpoch)) {
+                            if (world.current(coordinatorEpoch)
+                                    && mayLeave(coordinatorEpoch.volume(), world)) {
                                 world.leavesOrigin(coordinatorEpoch.volume());
                                 coordinatorEpoch
                                         .process()
                                         .after(0, () -> answer.accept(new Answer.Done()));
+                            } else if (ModelRunner.happenIn(world.seed())) {
+                                Answer refusal =
+                                        new Answer.Rejected(ErrorCode.CONFLICT, "too few copies");
+                                coordinatorEpoch.process().after(0, () -> answer.accept(refusal));
                             }
                         });
     }

@@ -98,7 +98,8 @@ final class ModelRunner implements SourceConnection {
         if (hasFault(30)) {
             return new SourceReply.Failed(ErrorCode.UNAVAILABLE, "the source is away");
         }
-        if (request.kind() == SourceRequest.Kind.STATUS) {
+        if (request.kind() == SourceRequest.Kind.STATUS
+                || request.kind() == SourceRequest.Kind.CHECK) {
             return new SourceReply.Status(
                     BlockRuns.of(PageImage.DATA, (int) rng.between(1, request.count())));
         }

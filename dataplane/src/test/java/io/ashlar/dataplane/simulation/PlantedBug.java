@@ -109,6 +109,9 @@ enum PlantedBug {
     COPY_OVERWRITES_CLIENT(
             "the copy of an external source overwrites a client's change",
             CloneBugs.CopyOverwrites::new),
+    STALE_MIRROR_RELABELLED(
+            "H29: a mirror that lacks a source's data counts as complete",
+            CloneBugs.StaleMirrorRelabelled::new),
     GENERATION_IGNORED(
             "H34: an image from before a start is trusted", RollbackBugs.NoGeneration::new),
     FLUSHED_POSITION_IGNORED(

@@ -21,6 +21,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.MirrorContent;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumeRow;
 import java.time.Duration;
@@ -332,6 +333,13 @@ final class ServerProcess {
                         mirror,
                         new StoreRequest.KeepSnapshots(keep, placed.knownSnapshots()),
                         done -> {});
+    }
+
+    /** What it would report of a mirror before an override. */
+    MirrorContent content(MirrorId id) {
+        return Optional.ofNullable(mirrors.get(id))
+                .map(Mirror::content)
+                .orElse(MirrorContent.MISSING);
     }
 
     void received(long link, ToMirror message) {

@@ -447,8 +447,15 @@ public sealed interface Event {
      * @param made the record of the override. The in-sync set must still have the version in this
      *     record, the kept mirrors must belong to the extent, and no abandoned mirror may be
      *     reachable
+     * @param needsSource whether the volume must still have its external source, without which the
+     *     kept mirror may lack blocks
      */
-    record Overridden(VolumeId volume, ExtentId extent, Lease expected, OverrideRecord made)
+    record Overridden(
+            VolumeId volume,
+            ExtentId extent,
+            Lease expected,
+            OverrideRecord made,
+            boolean needsSource)
             implements Event {}
 
     /**

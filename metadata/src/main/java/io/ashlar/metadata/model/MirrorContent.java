@@ -12,7 +12,8 @@ public enum MirrorContent {
     COMPLETE,
 
     /**
-     * Complete, but only together with the parent snapshot from which the mirror inherits blocks.
+     * Complete, but only together with the parent snapshot or external source from which the mirror
+     * inherits blocks.
      */
     INHERITING,
 
@@ -34,7 +35,7 @@ public enum MirrorContent {
                     volume.origin().isPresent() || volume.deleted()
                             ? Optional.empty()
                             : Optional.of(
-                                    "is from before the volume was flattened, and lacks the blocks that it inherited from the parent snapshot");
+                                    "is from before the volume was flattened or had copied its source, and lacks the blocks that it inherited");
             case PARTIAL -> Optional.of("was never copied completely");
             case MISSING -> Optional.of("does not exist on its device");
         };

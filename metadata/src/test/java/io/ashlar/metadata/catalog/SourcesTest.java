@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -16,7 +17,9 @@ import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.catalog.rules.SourceRule;
+import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.AttachedClient;
+import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Reservation;
 import io.ashlar.metadata.model.RewriteSource;
@@ -29,6 +32,7 @@ import io.ashlar.metadata.model.SourceStatus.State;
 import io.ashlar.metadata.model.Verdict;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.MemoryTables;
 import java.util.HashMap;
 import java.util.List;
@@ -138,6 +142,84 @@ class SourcesTest {
         cluster.accepted(undelete);
         assertEquals(List.of(status()), SourceRule.list(cluster.tables, all).sources());
         assertEquals(List.of(WORK, WORK), reserved());
+    }
+
+    /**
+     * Copies the source while the mirror on server 2 is out of sync. Returns the report of that.
+     */
+    private Command copyWithOneMirror() {
+        cluster.accepted(new Command.AcquireLease(cluster.db, cluster.process(1), true));
+        long epoch = cluster.volume(cluster.db).lease().epoch();
+        ExtentRow extent = cluster.extent(cluster.db);
+        List<MirrorId> kept = List.of(cluster.mirrorOn(cluster.db, 1).orElseThrow());
+        cluster.accepted(
+                new Command.ChangeMembers(
+                        List.of(
+                                new Command.Activate(
+                                        extent.id(), epoch, extent.setVersion(), kept, 1, false))));
+        assertEquals(kept, cluster.extent(cluster.db).inSync());
+        while (cluster.storage.inherited(cluster.db) > 0) {
+            cluster.storage.flatten(cluster.db);
+        }
+        return new Command.OriginCopied(cluster.db, epoch);
+    }
+
+    private void expire(int server) {
+        cluster.accepted(
+                new Command.ExpireServer(Cluster.server(server), cluster.process(server).nonce()));
+    }
+
+    @Test
+    void theCopyEndsWithoutAMirrorOnADeadServer() {
+        Command copied = copyWithOneMirror();
+        expire(2);
+
+        cluster.accepted(copied);
+
+        assertEquals(State.ENDED, status().state());
+    }
+
+    @Test
+    void theCopyDoesNotEndBelowTheMinimumNumberOfCopies() {
+        Command copied = copyWithOneMirror();
+        VolumeRow volume = cluster.volume(cluster.db);
+        cluster.tables
+                .volumes()
+                .put(cluster.db, volume.withPolicy(volume.policy().withMinCopies(2)));
+        assertEquals(ErrorCode.CONFLICT, refusal(copied).code());
+
+        cluster.tables.volumes().put(cluster.db, volume);
+        expire(1);
+        assertEquals(ErrorCode.CONFLICT, refusal(copied).code(), "the only member is offline");
+    }
+
+    @Test
+    void theCopyWaitsForAllMirrorsUntilAnUpgradeIsFinalized() {
+        Command copied = copyWithOneMirror();
+        Cluster.undoFinalization(cluster.tables);
+
+        assertEquals(ErrorCode.CONFLICT, refusal(copied).code());
+    }
+
+    @Test
+    void aPromotionThatCountsOnTheSourceIsStaleOnceTheCopyHasEnded() {
+        List<Event> end = cluster.planAll(List.of(copyWithOneMirror()));
+        expire(1);
+        ExtentRow extent = cluster.extent(cluster.db);
+        Command override =
+                new Command.OverrideInSync(
+                        extent.id(),
+                        extent.setVersion(),
+                        cluster.mirrorOn(cluster.db, 2).orElseThrow(),
+                        "op",
+                        "lost",
+                        1,
+                        Command.OverrideInSync.Loss.FLUSHED_WRITES);
+        List<Event> promotion = cluster.planAll(List.of(override));
+
+        assertTrue(cluster.apply(end.getFirst()).isPresent());
+
+        assertEquals(Optional.empty(), cluster.apply(promotion.getFirst()));
     }
 
     @Test

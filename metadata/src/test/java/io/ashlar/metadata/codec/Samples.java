@@ -553,7 +553,8 @@ public final class Samples {
                         List.of(LOCATION_ROW)),
                 new Event.ServerDraining(SERVER, true),
                 new Event.SettingsChanged(SETTINGS),
-                new Event.Overridden(VOLUME, EXTENT, new Lease(9, Optional.of(HOLDER)), OVERRIDE),
+                new Event.Overridden(
+                        VOLUME, EXTENT, new Lease(9, Optional.of(HOLDER)), OVERRIDE, false),
                 new Event.VolumeGrown(
                         VOLUME,
                         1L << 40,

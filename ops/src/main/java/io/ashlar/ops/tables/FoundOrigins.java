@@ -51,9 +51,18 @@ final class FoundOrigins {
         return references.getOrDefault(snapshot, 0);
     }
 
+    /** A copy can end without a mirror, which may now be the best one that its extent has left. */
+    private static boolean needsSource(FoundVolume.FoundExtent extent) {
+        return extent.estimate().inSync().stream()
+                .allMatch(mirror ->
+                        mirror.lineage().stream()
+                                .flatMap(lineage -> lineage.origin().stream())
+                                .anyMatch(Origin::isExternal));
+    }
+
     /** A warning if the volume or one of its snapshots needs a parent that is not recovered. */
     Optional<String> doubt(FoundVolume volume) {
-        if (labelled(volume, HEAD).filter(Origin::isExternal).isPresent()) {
+        if (volume.extents().stream().anyMatch(FoundOrigins::needsSource)) {
             return Optional.of(
                     "its instant restore or live import had not ended: the blocks that it had not copied would read as zeros");
         }

@@ -169,6 +169,46 @@ class ExternalSourcesIT {
     }
 
     @Test
+    @Tag("full")
+    void restoresEndWhileAServerIsDeadAndItsMirrorsCatchUp() throws Exception {
+        String store = "--store=" + Files.createDirectory(scratch.resolve("store"));
+        byte[] data = new byte[48 * MIB];
+        new Random(3).nextBytes(data);
+        cluster.createVolume("lost", "48MiB");
+        cluster.ashlar(
+                "volume",
+                "import",
+                "lost",
+                Files.write(scratch.resolve("lost.img"), data).toString());
+        cluster.ashlar("backup", "create", "lost", store);
+
+        slowCopies(true);
+        cluster.ashlar("backup", "restore", "lost", "--to=before", "--instant", store);
+        cluster.kill("server-1");
+        cluster.ashlar("backup", "restore", "lost", "--to=after", "--instant", store);
+        slowCopies(false);
+        List<String> volumes = List.of("before", "after");
+        for (String volume : volumes) {
+            cluster.ashlar("source", "wait", volume);
+            cluster.ashlar("backup", "create", volume, store);
+        }
+
+        cluster.startStopped();
+        volumes.forEach(volume -> cluster.awaitInSync(volume, LIMIT));
+        cluster.kill("server-2");
+        cluster.kill("server-3");
+        for (String volume : volumes) {
+            try (BulkClient client = cluster.attach("server-1", volume)) {
+                for (int at = 0; at < data.length; at += MIB) {
+                    assertArrayEquals(Arrays.copyOfRange(data, at, at + MIB), client.read(at, MIB));
+                }
+            }
+        }
+        cluster.startStopped();
+        volumes.forEach(volume -> cluster.awaitInSync(volume, LIMIT));
+    }
+
+    @Test
     void anImportWaitsForItsSourceAndRefusesAnotherOne() throws Exception {
         byte[] model = image();
         Path raw = Files.write(scratch.resolve("vm.img"), model);

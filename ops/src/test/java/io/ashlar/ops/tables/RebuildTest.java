@@ -307,6 +307,20 @@ class RebuildTest {
     }
 
     @Test
+    void anExtentWhoseLastMirrorHasMissedTheCopyOfASourceIsAskedFor() {
+        volume(6, "db", List.of());
+        label(0, 6, Lineage.of(Optional.of(Origin.external(new VolumeId(6))), List.of()));
+        label(1, 6, Lineage.NONE);
+        label(2, 6, Lineage.NONE);
+        assertFalse(Rebuild.of(servers(), NONE).open());
+
+        devices.subList(1, 3).forEach(mirrors -> mirrors.removeIf(mirror -> mirror.index() == 1));
+
+        String reasons = Rebuild.of(servers(), NONE).questions().getFirst().reasons().toString();
+        assertTrue(reasons.contains("would read as zeros"), reasons);
+    }
+
+    @Test
     void aCloneWhoseOriginIsGoneIsAskedForEvenIfTheOperatorKnowsOfNoClones() {
         aClone(9);
         Rebuild.Answers noClones =

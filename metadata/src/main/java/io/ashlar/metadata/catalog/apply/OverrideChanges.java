@@ -35,6 +35,9 @@ final class OverrideChanges {
                         .anyMatch(mirror -> Availability.isOnline(tables, mirror))) {
             return new Stale("the lease, the set or a server of extent " + e.extent() + " changed");
         }
+        if (e.needsSource() && !volume.get().hasSource()) {
+            return new Stale("volume " + e.volume() + " has left its source");
+        }
         Lease next = new Lease(made.epoch(), Optional.empty());
         tables.volumes().put(e.volume(), volume.get().withLease(next));
         tables.extents().put(e.extent(), extent.get().withOverride(made));

@@ -79,12 +79,15 @@ final class StalledCopies {
                         .distinct()
                         .sorted()
                         .toList();
-        return "the %s of volume '%s' has not advanced for %s minutes, and is still retried: it needs a reachable %s and all its own mirrors in sync, so %s"
+        return "the %s of volume '%s' has not advanced for %s minutes, and is still retried: it needs a reachable %s and %s in sync, so %s"
                 .formatted(
                         volume.hasSource() ? "copy" : "flatten",
                         name,
                         StalledCopy.LIMIT.toMinutes(),
                         volume.hasSource() ? "source" : "parent",
+                        FlattenRule.endsWithMinimumCopies(tables, volume)
+                                ? "its minimum number of copies"
+                                : "all its own mirrors",
                         steps.isEmpty()
                                 ? "check the log of "
                                         + volume.lease()

@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.plan;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Plan.Proposed;
+import io.ashlar.metadata.catalog.rules.FlattenRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.SettingsRule;
@@ -96,12 +97,7 @@ final class ClonePlans {
                     "the coordinator of volume '%s' has changed since epoch %s, so this request is outdated"
                             .formatted(volume.name(), c.epoch()));
         }
-        // The clone is detached only when all its mirrors are in sync. An out-of-sync mirror lacks
-        // the copied data, so it would still need the parent if an override promoted it.
-        boolean allInSync =
-                Views.extents(tables, volume)
-                        .allMatch(extent -> extent.inSync().containsAll(extent.mirrors()));
-        if (!allInSync) {
+        if (!FlattenRule.mayLeaveOrigin(tables, volume)) {
             throw Refusal.conflict(
                     "a mirror of volume '%s' is not in sync yet".formatted(volume.name()));
         }

@@ -6,6 +6,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Command.OverrideInSync.Loss;
 import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.FlattenRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.MirrorStates;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -75,7 +76,8 @@ final class OverridePlans {
                                 abandoned,
                                 c.operator(),
                                 c.reason(),
-                                c.atMillis())));
+                                c.atMillis()),
+                        FlattenRule.endsWithMinimumCopies(tables, volume)));
     }
 
     private static void checkLosesNoFlushedWrite(

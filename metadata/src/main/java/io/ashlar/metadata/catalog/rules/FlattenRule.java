@@ -1,6 +1,7 @@
 package io.ashlar.metadata.catalog.rules;
 
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -52,6 +53,31 @@ public final class FlattenRule {
         // A parent that is no longer listed must not lower the clone's redundancy.
         return fewestMirrors(tables, origin) < volume.policy().mirrors()
                 || toRelease(parent, snapshots.apply(parent.id())).contains(origin.key());
+    }
+
+    /**
+     * Whether enough mirrors have the copied data for a clone to leave its origin (H29). A mirror
+     * that is out of sync lacks that data, and cannot be promoted afterwards until it is resynced.
+     */
+    public static boolean mayLeaveOrigin(TablesView tables, VolumeRow volume) {
+        return Views.extents(tables, volume)
+                .allMatch(extent ->
+                        extent.inSync().containsAll(extent.mirrors())
+                                || (endsWithMinimumCopies(tables, volume)
+                                        && Availability.copies(
+                                                        tables,
+                                                        Availability.online(tables, extent)
+                                                                .stream())
+                                                >= volume.policy().minCopies()));
+    }
+
+    /**
+     * Whether a copy ends without the mirrors that are out of sync. A clone loses nothing by
+     * waiting for them, but a volume with an external source can have no snapshots and backups
+     * meanwhile. Peers of release 0.3.0 would apply an override that has raced with the end.
+     */
+    public static boolean endsWithMinimumCopies(TablesView tables, VolumeRow volume) {
+        return volume.hasSource() && tables.version().isAtLeast(ClusterVersion.V0_4_0);
     }
 
     /** Returns the lowest mirror count of a snapshot and its ancestors. */
