@@ -456,6 +456,14 @@ groups:
       summary: The mapping tables were rebuilt without their schedules
       description: No snapshots or backups are made until you create the schedules again.
       command: ashlar status
+  - alert: AshlarProtectionMissing
+    expr: max by (kind) (ashlar_cluster_problems{kind=~"no-backup|kit-unconfirmed"}) > 0
+    for: 1d
+    labels: {severity: warning}
+    annotations:
+      summary: "Volumes have no recent backup, or a recovery kit has no confirmed copy ({{ $labels.kind }})"
+      description: Data could not be restored if the cluster were lost.
+      command: ashlar status
   - alert: AshlarTokenExpiring
     expr: max(ashlar_cluster_problems{kind="token-expiring"}) > 0
     for: 15m

@@ -320,6 +320,7 @@ public sealed interface Answer {
      * @param volumesDegraded the number of volumes that have an extent with too few reachable
      *     in-sync mirrors; the first ten are listed in {@code problems}
      * @param problems conditions that need an operator's attention
+     * @param reminders further problems, which say nothing about the cluster's health
      */
     record Status(
             ClusterId cluster,
@@ -333,7 +334,8 @@ public sealed interface Answer {
             int extentsMoving,
             ClusterSettings settings,
             int volumesDegraded,
-            List<Problem> problems)
+            List<Problem> problems,
+            List<Problem> reminders)
             implements Answer {}
 
     /**

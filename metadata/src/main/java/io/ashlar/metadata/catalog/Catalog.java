@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import java.util.Optional;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
@@ -113,7 +114,7 @@ public final class Catalog implements MetadataClient {
                 new LeaderView.Findings(
                         reachability.impairments(tables),
                         List.of(),
-                        kubernetes.current(nowMillis * 1_000_000));
+                        kubernetes.current(nowMillis * 1_000_000), Optional.empty());
         return new GroupState(
                 List.of(PEER),
                 "catalog",

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.catalog.health.BackupProblems;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
@@ -281,6 +282,7 @@ public final class Reader {
                     0,
                     tables.cluster().settings(),
                     0,
+                    List.of(),
                     List.of());
         }
 
@@ -303,6 +305,7 @@ public final class Reader {
                 Stream.concat(
                                 problems.ofServersAndSchedules(users).stream(),
                                 found.health().problems(users).stream())
-                        .toList());
+                        .toList(),
+                BackupProblems.reminders(tables, group.view()));
     }
 }

@@ -59,8 +59,8 @@ final class EventLevels {
                     Event.ReplicaRenamed _,
                     Event.IdentityAdopted _ ->
                     14;
-            case Event.StoreSet _,
-                    Event.ReceiverAdded _,
+            case Event.StoreSet e -> e.row().kitConfirmed() ? V0_4_0 : 15;
+            case Event.ReceiverAdded _,
                     Event.ReceiverRemoved _,
                     Event.ReceiverTestRequested _,
                     Event.DeliveryRecorded _,

@@ -34,6 +34,9 @@ public enum ProblemKind {
     SCHEDULE("schedule", Severity.NOTICE, Subject.VOLUME),
     BACKUP("backup", Severity.NOTICE, Subject.VOLUME),
     DRILL("drill", Severity.NOTICE, Subject.VOLUME),
+    /** Its detail is the id of the oldest of its volumes. */
+    NO_BACKUP("no-backup", Severity.REMINDER, Subject.NONE),
+    KIT_UNCONFIRMED("kit-unconfirmed", Severity.REMINDER, Subject.STORE),
     SELECTOR_FAILING("selector-failing", Severity.NOTICE, Subject.SELECTOR),
     /** Its detail is the purpose of the selector, because two may have the same labels. */
     SELECTOR_BLOCKED("selector-blocked", Severity.NOTICE, Subject.SELECTOR),
@@ -72,7 +75,12 @@ public enum ProblemKind {
         DEGRADED,
         NOTICE,
         /** A notice of a later outage. The cluster still counts as healthy. */
-        ADVANCE_WARNING
+        ADVANCE_WARNING,
+        /**
+         * A step that every new cluster or volume has yet to take. The status lists it apart from
+         * the other problems, and receivers are told only after a grace period.
+         */
+        REMINDER
     }
 
     /** What {@link Problem#subject} names. */
@@ -97,7 +105,9 @@ public enum ProblemKind {
         GROUP,
         /** A receiver of notifications. */
         RECEIVER,
-        REMOTE
+        REMOTE,
+        /** A backup store, by its name, or by its location if it is not registered. */
+        STORE
     }
 
     /** The most problems that the status lists of a kind that can have thousands. */

@@ -10,8 +10,9 @@ import java.util.stream.Stream;
  *
  * @param location a directory or {@code s3://BUCKET/PREFIX}, which no other row has
  * @param keyId identifies the store's key without revealing it; empty if the store has none
+ * @param kitConfirmed whether the current recovery kit is known to exist outside the cluster
  */
-public record StoreRow(String name, String location, String keyId, String sealed, String kitFile) {
+public record StoreRow(String name, String location, String keyId, String sealed, String kitFile, boolean kitConfirmed) {
     public static final int MAX_STORES = 64;
 
     public boolean encrypted() {
@@ -20,7 +21,11 @@ public record StoreRow(String name, String location, String keyId, String sealed
 
     /** Returns the row as lists show it. */
     public StoreRow withoutSecrets() {
-        return new StoreRow(name, location, keyId, "", kitFile);
+        return new StoreRow(name, location, keyId, "", kitFile, kitConfirmed);
+    }
+
+    public StoreRow withKitConfirmed(boolean confirmed) {
+        return new StoreRow(name, location, keyId, sealed, kitFile, confirmed);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft;
 
+import io.ashlar.metadata.catalog.health.UnprotectedVolumes;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -122,6 +123,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             new DeletedVolumeExpiry(System.currentTimeMillis(), System.nanoTime());
     private final RequestExpiry requests = new RequestExpiry();
     private final UpgradeFinalizer finalizer = new UpgradeFinalizer();
+    private final UnprotectedVolumes unprotected = new UnprotectedVolumes();
     private final Balancer balancer = new Balancer();
     private final Schedules schedules = new Schedules();
     private final SpaceRelief space = new SpaceRelief();
@@ -450,6 +452,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             slowDevices.restart();
             impairedHosts = Set.of();
             finalizer.restart();
+            unprotected.restart();
             agenda.restart();
             slowLeader.restart(System.nanoTime());
         }
@@ -589,7 +592,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                         System.currentTimeMillis())
                 .with(
                         new LeaderView.Findings(
-                                impairments(view), copies.stalled(), kubernetes.current(now)));
+                                impairments(view), copies.stalled(), kubernetes.current(now), unprotected.poll(view, System.currentTimeMillis(), now)));
     }
 
     private Impairments impairments(TablesView view) {

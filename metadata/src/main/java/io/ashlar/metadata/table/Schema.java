@@ -523,7 +523,7 @@ public final class Schema {
 
     /** The registered backup stores, by name. */
     public static final TableSpec<String, StoreRow> STORES =
-            declare("stores", KeyFormat.TEXT, message(StoreRow.class), StorageFormat.MACHINES);
+            declare("stores", KeyFormat.TEXT, message(StoreRow.class), row -> row.kitConfirmed() ? StorageFormat.SAFE_DEFAULTS : StorageFormat.MACHINES);
 
     /** The external sources, by the id of their volume. */
     public static final TableSpec<VolumeId, SourceRow> SOURCES =

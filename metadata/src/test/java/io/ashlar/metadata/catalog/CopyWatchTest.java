@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Optional;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -62,7 +63,7 @@ class CopyWatchTest extends CatalogFixture {
     private List<String> stalledAt(long now) {
         watch.poll(tables, observed(reports), now);
         LeaderView.Findings found =
-                new LeaderView.Findings(Impairments.NONE, watch.stalled(), List.of());
+                new LeaderView.Findings(Impairments.NONE, watch.stalled(), List.of(), Optional.empty());
         return Reader.problems(tables, observed(reports).with(found)).stream()
                 .filter(problem -> problem.kind().equals(ProblemKind.COPY_STALLED.id()))
                 .map(Problem::message)

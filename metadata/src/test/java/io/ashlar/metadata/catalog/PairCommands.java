@@ -319,7 +319,7 @@ final class PairCommands {
                                 new Recurrence(PairCluster.HOURLY, 0),
                                 new BackupTask("/other", "", BackupTask.Keep.ALL),
                                 Optional.empty())),
-                new Command.SetStore(new StoreRow("main", "/main", "id", "sealed", "")),
+                new Command.SetStore(new StoreRow("main", "/main", "id", "sealed", "", true)),
                 new Command.RemoveStore("main", "id"),
                 new Command.AddReceiver(
                         new ReceiverRow(

@@ -452,7 +452,7 @@ public final class Samples {
     private static final SnapshotLabels SNAPSHOT_LABELS =
             new SnapshotLabels(new SnapshotKey(VOLUME, new SnapshotId(9)), LABELS);
     private static final StoreRow STORE =
-            new StoreRow("main", "s3://b/p", "0a1b", "sealed", "/kit");
+            new StoreRow("main", "s3://b/p", "0a1b", "sealed", "/kit", false);
     private static final SourceRow.Claim SOURCE_CLAIM = new SourceRow.Claim(7, new UUID(9, 8));
     private static final SourceRow SOURCE =
             new SourceRow(
@@ -1330,7 +1330,7 @@ public final class Samples {
                                 0,
                                 ClusterSettings.DEFAULT,
                                 0,
-                                List.of())),
+                                List.of(), List.of())),
                 new Reply.Answered(HANDOVER),
                 new Reply.Answered(
                         new Answer.Heard(
@@ -1388,7 +1388,7 @@ public final class Samples {
                                 5,
                                 SETTINGS,
                                 0,
-                                List.of())),
+                                List.of(), List.of())),
                 new Reply.Answered(
                         new Answer.MembersChanged(
                                 List.of(
@@ -1432,7 +1432,7 @@ public final class Samples {
                                 0,
                                 ClusterSettings.DEFAULT,
                                 1,
-                                List.of(PROBLEM))),
+                                List.of(PROBLEM), List.of())),
                 new Reply.Answered(
                         new Answer.Volume(
                                 new VolumeView(

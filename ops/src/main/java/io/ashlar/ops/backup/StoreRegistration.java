@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
@@ -72,9 +73,10 @@ public final class StoreRegistration {
      * @param kit the path of the recovery kit
      * @param saveKit whether to write the kit; otherwise the definition was read from it
      * @param mark whether a store that is already registered may lack its marker
+     * @param kitConfirmed whether this kit is known to exist outside the cluster
      */
-    public StoreRow register(StoreDefinition store, Path kit, boolean saveKit, boolean mark) {
-        StoreRow row = stores.toRow(store, kit);
+    public StoreRow register(StoreDefinition store, Path kit, boolean saveKit, boolean mark, boolean kitConfirmed) {
+        StoreRow row = stores.toRow(store, kit).withKitConfirmed(kitConfirmed);
         if (!saveKit && row.sealed().isEmpty() && !Files.isRegularFile(kit)) {
             throw new StorageException(
                     ErrorCode.INVALID,
@@ -102,6 +104,32 @@ public final class StoreRegistration {
                             .formatted(row.kitFile()));
         }
         return row;
+    }
+
+    /**
+     * Whether the kit of a store that is being added is known to exist outside the cluster. That is
+     * so if the cluster learns of the store from it, or if a repeated command changes nothing.
+     */
+    public boolean isKitConfirmed(StoreDefinition store, boolean fromKit) {
+        Optional<StoreRow> known =
+                stores.list().stream().filter(row -> row.name().equals(store.name())).findAny();
+        if (known.isEmpty()) {
+            return fromKit
+                    && cluster.ask(new Query.ShowVersions(), Answer.Versions.class)
+                            .clusterVersion()
+                            .isAtLeast(ClusterVersion.V0_4_0);
+        }
+        try {
+            return known.get().kitConfirmed() && stores.definition(store.name()).equals(store);
+        } catch (StorageException _) {
+            return fromKit; // the cluster has lost the secrets, and gets them back
+        }
+    }
+
+    /** Records that the operator has a copy of a store's kit outside the cluster. */
+    public void confirmKit(String name) {
+        cluster.submit(
+                new Command.SetStore(stores.row(name).withKitConfirmed(true)), Answer.Done.class);
     }
 
     /**

@@ -56,7 +56,7 @@ public record StoreReport(
                 + savedKit.map(file ->
                                 "\n\nThe recovery kit is "
                                         + file
-                                        + ".\nCopy it to a safe place outside the cluster: you need it if the cluster is lost.")
+                                        + ".\nCopy it to a safe place outside the cluster: you need it if the cluster is lost.\nThen run 'ashlar store confirm " + name + "'.")
                         .orElse("");
     }
 }

@@ -25,6 +25,8 @@ import java.util.stream.Collectors;
  * @param metadataPeers the state that each peer reports; omitted if the peers were not queried
  * @param volumesDegraded the number of volumes with too few in-sync mirrors
  * @param problems warnings, which name only the first few degraded volumes
+ * @param reminders missing backups and copies of recovery kits. They are not among the problems,
+ *     because scripts wait for an empty list of those
  * @param balancer the state of the balancer; omitted if it was not queried
  */
 public record StatusReport(
@@ -42,6 +44,7 @@ public record StatusReport(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<PeerReport> metadataPeers,
         int volumesDegraded,
         List<Warning> problems,
+        List<Warning> reminders,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<BalanceSummary> balancer)
         implements Report {
 
@@ -70,12 +73,21 @@ public record StatusReport(
                 peers,
                 status.volumesDegraded(),
                 Warning.of(problems),
+                Warning.of(status.reminders()),
                 balance.map(BalanceSummary::of));
     }
 
     @Override
     public String text() {
-        return summary() + Warning.text(problems);
+        return summary() + warnings();
+    }
+
+    /** Returns the lines that follow the summary. */
+    String warnings() {
+        return Warning.text(problems)
+                + reminders.stream()
+                        .map(reminder -> "\nreminder: " + reminder.message())
+                        .collect(Collectors.joining());
     }
 
     /** Returns the text without the warnings. */

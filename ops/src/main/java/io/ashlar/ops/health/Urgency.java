@@ -32,7 +32,7 @@ public enum Urgency {
             case UNKNOWN -> UNKNOWN;
             case AT_RISK -> AT_RISK;
             case DEGRADED -> DEGRADED;
-            case NOTICE, ADVANCE_WARNING -> NOTICE;
+            case NOTICE, ADVANCE_WARNING, REMINDER -> NOTICE;
         };
     }
 }

@@ -34,7 +34,7 @@ public record VersionedStatusReport(
                 + "\nversion   "
                 + running.text()
                 + rollback()
-                + Warning.text(status.problems());
+                + status.warnings();
     }
 
     private String rollback() {

@@ -95,6 +95,13 @@ class HealthApiTest {
     }
 
     @Test
+    void aVolumeWithoutABackupIsListedAndLeavesTheClusterHealthy() {
+        assertEquals("no-backup", get("health").at("/reminders/0/kind").asString());
+        assertEquals(0, get("health").get("problems").size());
+        assertTrue(get("health").get("healthy").asBoolean());
+    }
+
+    @Test
     void aServerThatHasNotReportedIsNotHealthy() {
         ServerId server = new ServerId("server-2");
         api.cluster.submit(new Command.ExpireServer(server, 2));

@@ -61,6 +61,7 @@ class CatalogCommandsTest {
             notify test: TestReceiver
             notify remove: RemoveReceiver
             store set: SetStore
+            store confirm: SetStore
             store remove: RemoveStore
             rewrite abandon: StartRewrite EndRewrite
             rewrite finish: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot SetLabels

@@ -299,7 +299,7 @@ public final class FakeSite implements MetadataClient {
                                         heard.impairments(catalog.tables())
                                                 .withSlowPeers(slowPeers),
                                         stalled,
-                                        List.of())));
+                                        List.of(), Optional.empty())));
     }
 
     @Override

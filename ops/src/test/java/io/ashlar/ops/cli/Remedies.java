@@ -61,8 +61,8 @@ public abstract class Remedies extends OnFakeSite {
 
     /** Returns the finding or warning with this phrase that a command prints. */
     public Advice finding(String line, String phrase) {
-        ((Answer.Status) site.ask(new Query.ShowStatus()))
-                .problems()
+        Answer.Status status = (Answer.Status) site.ask(new Query.ShowStatus());
+        Stream.concat(status.problems().stream(), status.reminders().stream())
                 .forEach(problem -> seen.add(ProblemKind.withId(problem.kind()).orElseThrow()));
         ((Answer.Balance) site.ask(new Query.ShowBalance(false)))
                 .problems()

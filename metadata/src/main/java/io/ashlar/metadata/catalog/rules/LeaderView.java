@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.rules;
 
+import java.util.Optional;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
@@ -48,10 +49,11 @@ public record LeaderView(
      * @param impairments the servers and metadata peers that work much worse than the others
      * @param stalled the copies that no longer advance
      * @param kubernetes the problems that the CSI driver has found
+     * @param unprotected the volumes without a recent backup, as of the last scan of all volumes
      */
     public record Findings(
-            Impairments impairments, List<StalledCopy> stalled, List<Problem> kubernetes) {
-        public static final Findings NONE = new Findings(Impairments.NONE, List.of(), List.of());
+            Impairments impairments, List<StalledCopy> stalled, List<Problem> kubernetes, Optional<Problem> unprotected) {
+        public static final Findings NONE = new Findings(Impairments.NONE, List.of(), List.of(), Optional.empty());
     }
 
     /** The view of a newly elected leader. */

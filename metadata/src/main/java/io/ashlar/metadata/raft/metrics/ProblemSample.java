@@ -23,6 +23,7 @@ record ProblemSample(
             return Map.of();
         }
         problems.addAll(status.problems());
+        problems.addAll(status.reminders());
         if (leader.apply(new Query.ShowBalance(false)) instanceof Answer.Balance balance) {
             problems.addAll(balance.problems());
         }

@@ -133,7 +133,7 @@ record RelayRoutes(ApiSettings settings, Supplier<RelayMessages.Peers> peers) {
                                             : EventVisibility.HIDDEN,
                                     encrypted ? EventVisibility.HIDDEN : "",
                                     "",
-                                    ""));
+                                    "", false));
                 });
         return new Answer.NamedStores(rows);
     }

@@ -99,19 +99,17 @@ public final class StoreCommands {
                     store,
                     save ? saveKit.orElseGet(() -> unusedKitPath(store.name())) : kit.get(),
                     save,
-                    false);
+                    false,
+                    registration.isKitConfirmed(store, store.equals(saved)));
         } else if (name.isPresent() && location.isPresent()) {
             Path file = saveKit.orElse(kitPath(name.get(), ""));
-            register(
-                    define(
+            StoreDefinition store = define(
                             name.get(),
                             StoreLocation.of(location.get()),
                             noKey ? Optional.of("") : key.map(BackupKey::readText),
                             file,
-                            bucket),
-                    file,
-                    true,
-                    false);
+                            bucket);
+register(store, file, true, false, registration.isKitConfirmed(store, false));
         } else {
             throw usage("Missing required parameters: 'NAME' and 'LOCATION', or --kit");
         }
@@ -156,11 +154,12 @@ public final class StoreCommands {
                 bucket.applyTo(stores.definition(name)),
                 saveKit.orElseGet(() -> unusedKitPath(name)),
                 true,
-                mark);
+                mark,
+                false);
     }
 
-    private void register(StoreDefinition store, Path kit, boolean saveKit, boolean mark) {
-        StoreRow row = registration.register(store, kit, saveKit, mark);
+    private void register(StoreDefinition store, Path kit, boolean saveKit, boolean mark, boolean kitConfirmed) {
+        StoreRow row = registration.register(store, kit, saveKit, mark, kitConfirmed);
         session.print(
                 StoreReport.of(
                         row,
@@ -200,6 +199,12 @@ public final class StoreCommands {
             @Parameters(index = "1", paramLabel = "FILE") Path file) {
         RecoveryKit.write(file, stores.definition(name));
         session.print(new DoneReport("wrote", file.toString()));
+    }
+
+    @Command(name = "confirm", description = "Records that the recovery kit was copied elsewhere.")
+    void confirm(@Parameters(paramLabel = "NAME") String name) {
+        registration.confirmKit(name);
+        session.print(new DoneReport("confirmed", name));
     }
 
     @Command(

@@ -37,11 +37,15 @@ final class Announcements {
     /** How long the resync after maintenance mode may take without a message. */
     private static final Duration AFTER_MAINTENANCE = Duration.ofHours(1);
 
+    /** How long a reminder may last without a message. A new leader waits as long again. */
+    private static final Duration REMINDER_GRACE = Duration.ofDays(1);
+
     /** How long a new leader needs to find the problems of some kinds again. */
     private static final Map<String, Duration> REDISCOVERY =
             Map.of(
                     ProblemKind.COPY_STALLED.id(), Duration.ofMinutes(15),
                     ProblemKind.SLOW_PEER.id(), Duration.ofMinutes(15),
+                    ProblemKind.NO_BACKUP.id(), Duration.ofMinutes(15),
                     ProblemKind.HOST_PATHS.id(), Duration.ofMinutes(1),
                     ProblemKind.NODE_LOST.id(), Duration.ofMinutes(2),
                     ProblemKind.SHARE_DOWN.id(), Duration.ofMinutes(2));
@@ -75,6 +79,12 @@ final class Announcements {
 
     /** When each announced problem was last seen. */
     private final Map<Announced, Long> seenAt = new HashMap<>();
+
+    /** A reminder with another detail has another cause, which gets its own grace period. */
+    private record Reminder(Announced key, String detail) {}
+
+    /** When each reminder was first seen. */
+    private final Map<Reminder, Long> remindedSince = new HashMap<>();
 
     /** Creates the state of a sender that has just taken over. */
     Announcements(long now) {
@@ -137,7 +147,22 @@ final class Announcements {
         if (plannedAt.isPresent() && now - plannedAt.getAsLong() < AFTER_MAINTENANCE.toNanos()) {
             expected.add(DEGRADED);
         }
+        expected.addAll(recentReminders(situation, now));
         return expected;
+    }
+
+    private List<Announced> recentReminders(Situation situation, long now) {
+        List<Reminder> current =
+                situation.problems().stream()
+                        .filter(Situation::isReminder)
+                        .map(problem -> new Reminder(Announced.of(problem), problem.detail()))
+                        .toList();
+        remindedSince.keySet().retainAll(current);
+        current.forEach(reminder -> remindedSince.putIfAbsent(reminder, now));
+        return current.stream()
+                .filter(one -> now - remindedSince.getOrDefault(one, now) < REMINDER_GRACE.toNanos())
+                .map(Reminder::key)
+                .toList();
     }
 
     private static boolean isNotice(Announced key) {

@@ -82,6 +82,7 @@ record Situation(
                 .sorted(Comparator.comparing(problem -> severity(problem.kind())))
                 .forEach(all::add);
         degraded(status).ifPresent(all::add);
+        all.addAll(status.reminders());
         return new Situation(
                 all,
                 all.stream()
@@ -208,6 +209,10 @@ record Situation(
         return ProblemKind.withId(kind).isPresent()
                 ? ProblemKind.severityOf(kind)
                 : ProblemKind.Severity.DEGRADED;
+    }
+
+    static boolean isReminder(Problem problem) {
+        return severity(problem) == ProblemKind.Severity.REMINDER;
     }
 
     /** Returns the situation for one receiver, which is not told that it fails itself. */

@@ -60,7 +60,10 @@ public final class ClusterRoutes {
             @JsonPropertyDescription(
                             "Live servers that have not yet reported their state to the leader.")
                     List<String> serversUnknown,
-            List<Warning> problems) {}
+            List<Warning> problems,
+            @JsonPropertyDescription(
+                            "Volumes without a recent backup, and recovery kits without a confirmed copy.")
+                    Optional<List<Warning>> reminders) {}
 
     record Token(
             String name,
@@ -175,7 +178,8 @@ public final class ClusterRoutes {
                 Optional.of(outages.volumesUnavailable()),
                 Optional.of(outages.volumesUnwritable()),
                 unknown,
-                status.problems());
+                status.problems(),
+                Optional.of(status.reminders()));
     }
 
     private static Token token(Call call) {

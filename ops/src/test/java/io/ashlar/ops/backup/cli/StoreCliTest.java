@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup.cli;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -89,6 +90,30 @@ class StoreCliTest extends CommandRunner {
                         + kit
                         + "2");
         fails(2, "The stores are main, second", "backup list");
+    }
+
+    private boolean listsTheKit() {
+        return succeeds("-o json status").contains("kit-unconfirmed");
+    }
+
+    @Test
+    void eachNewKitIsListedUntilItIsKnownToExistElsewhere() {
+        succeeds(add, "ashlar store confirm main");
+        succeeds("store add --kit " + kit);
+        assertTrue(listsTheKit(), "the cluster has written this file itself");
+        succeeds("store confirm main");
+        succeeds(add);
+        assertFalse(listsTheKit());
+        succeeds("store set main --save-kit " + kit + "2");
+        assertTrue(listsTheKit());
+        fails("there is no store 'mian'", "store confirm mian");
+
+        connectTo(MemoryCluster.withTwoVolumes());
+        succeeds("store add --kit " + kit);
+        assertFalse(listsTheKit());
+        connectTo(MemoryCluster.withTwoVolumes());
+        succeeds("store add renamed --kit " + kit + " --save-kit " + kit + "3");
+        assertTrue(listsTheKit());
     }
 
     @Test

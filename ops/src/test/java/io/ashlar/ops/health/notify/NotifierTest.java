@@ -146,6 +146,25 @@ final class NotifierTest {
         return Objects.requireNonNullElse(delivered.remove(receiver), List.of());
     }
 
+    @Test
+    void aVolumeWithoutABackupIsAnnouncedAfterADayOfItsOwn() {
+        assertEquals(List.of(), after(60));
+        now += 23 * 3600 * SECOND;
+        assertEquals(List.of(), after(60));
+        submit(new Command.SetLabels("db", Map.of("backup", "none"), Set.of()));
+        assertEquals(List.of(), after(60));
+        now += 23 * 3600 * SECOND;
+        assertEquals(List.of(), after(60), "'web' might have been created just now");
+        now += 3600 * SECOND;
+        assertEquals(List.of("no-backup"), after(60));
+
+        notifier = newLeader();
+        assertEquals(List.of(), after(1000));
+        submit(new Command.SetLabels("web", Map.of("backup", "none"), Set.of()));
+        assertEquals(1, after(60).size());
+        assertEquals("resolved", messages.getLast().status());
+    }
+
     private List<String> failures() {
         return ((Answer.Status) catalog.ask(new Query.ShowStatus()))
                 .problems().stream()

@@ -87,6 +87,19 @@ class ClusterRemediesTest extends Remedies {
     }
 
     @Test
+    @Covers(problems = {ProblemKind.NO_BACKUP, ProblemKind.KIT_UNCONFIRMED})
+    void missingProtectionIsListedInAHealthyCluster(@TempDir Path directory) throws IOException {
+        create("db", 3);
+        Path store = Files.createDirectory(directory.resolve("store"));
+        ashlar("store add main " + store + " --save-kit " + directory.resolve("kit"));
+        assertHealthy();
+        finding("status", "1 volume has no recent backup (db)")
+                .perform("label (backup=none)", label -> ashlar("volume label db " + label))
+                .assertGone();
+        finding("status", "the recovery kit of store 'main'").run("store confirm").assertGone();
+    }
+
+    @Test
     void everyRemedyIsAValidCommandWithAControlInTheConsole() throws IOException {
         String controls =
                 Files.readString(

@@ -136,7 +136,9 @@ public class ReplicationRemediesTest extends Remedies {
     @Test
     @Covers(faults = VolumeFault.Kind.REPLICA)
     void aReplicaRefusesClientsAndIsNoProblemWhileItHasAPrimary() throws IOException {
+        assertContains(ashlar("status"), "no recent backup");
         becomeReplica();
+        assertFalse(ashlar("status").contains("no recent backup"));
         assertRefusesClients("replica");
         finding("explain db", "it is a replica").await();
         assertHealthy();
