@@ -442,6 +442,8 @@ tests:
   - {series: 'ashlar_cluster_problems{kind="certificate-expiring"}', values: '1x16 0x2'}
   - {series: 'ashlar_cluster_problems{kind="certificate-expired"}', values: '1x16 0x2'}
   - {series: 'ashlar_cluster_problems{kind="token-expiring"}', values: '1x16 0x2'}
+  - {series: 'ashlar_cluster_problems{kind="backup-damaged"}', values: '1x16 0x2'}
+  - {series: 'ashlar_cluster_problems{kind="verification-overdue"}', values: '1x16 0x2'}
   - {series: 'ashlar_cluster_problems{kind="not-redundant"}', values: '1x16 0x2'}
   - {series: 'ashlar_cluster_problems{kind="tables-rebuilt"}', values: '1x16 0x2'}
   - {series: 'ashlar_cluster_problems{kind="device-filling"}', values: '1x16 0x2'}
@@ -453,6 +455,8 @@ tests:
     - {labels: '{alertname="AshlarCertificateExpiring"}', value: 1}
     - {labels: '{alertname="AshlarCertificateExpired"}', value: 1}
     - {labels: '{alertname="AshlarTokenExpiring"}', value: 1}
+    - {labels: '{alertname="AshlarBackupDamaged"}', value: 1}
+    - {labels: '{alertname="AshlarVerificationOverdue"}', value: 1}
     - {labels: '{alertname="AshlarNotRedundant"}', value: 1}
     - {labels: '{alertname="AshlarTablesRebuilt"}', value: 1}
     - {labels: '{alertname="AshlarDeviceFilling"}', value: 1}

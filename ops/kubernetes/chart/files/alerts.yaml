@@ -456,6 +456,22 @@ groups:
       summary: The mapping tables were rebuilt without their schedules
       description: No snapshots or backups are made until you create the schedules again.
       command: ashlar status
+  - alert: AshlarBackupDamaged
+    expr: max(ashlar_cluster_problems{kind="backup-damaged"}) > 0
+    for: 15m
+    labels: {severity: critical}
+    annotations:
+      summary: Backups are damaged or archived
+      description: They cannot be restored. Repair them while the volumes still have their blocks.
+      command: ashlar status
+  - alert: AshlarVerificationOverdue
+    expr: max(ashlar_cluster_problems{kind="verification-overdue"}) > 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: The backups of a store have not been verified within its period
+      description: Damage would go unnoticed. Check the runners and the store.
+      command: ashlar status
   - alert: AshlarProtectionMissing
     expr: max by (kind) (ashlar_cluster_problems{kind=~"no-backup|kit-unconfirmed"}) > 0
     for: 1d

@@ -53,6 +53,7 @@ import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.Usage;
+import io.ashlar.metadata.model.VerificationRow;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeContent;
 import io.ashlar.metadata.model.VolumeHealth;
@@ -526,8 +527,14 @@ public sealed interface Answer {
     /** The receivers of notifications, by name and without their secrets. */
     record Receivers(List<ReceiverRow> rows) implements Answer {}
 
-    /** Registered backup stores, by name. */
-    record NamedStores(List<StoreRow> rows) implements Answer {}
+    /**
+     * Registered backup stores, by name.
+     *
+     * @param verifications also those of stores that only schedules name
+     * @param nowMillis the leader's clock, in ms since 1970
+     */
+    record NamedStores(List<StoreRow> rows, List<VerificationRow> verifications, long nowMillis)
+            implements Answer {}
 
     /** A page of snapshots, which may be short. {@code next} is empty on the last one. */
     record FoundSnapshots(List<FoundSnapshot> snapshots, String next) implements Answer {}

@@ -48,6 +48,7 @@ import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.metadata.model.UnlistedMirror;
+import io.ashlar.metadata.model.VerificationRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeVersion;
@@ -1037,6 +1038,13 @@ public sealed interface Command {
 
     /** Removes a registered store, provided that it has this key and is not in use. */
     record RemoveStore(String name, String keyId) implements Command {}
+
+    /**
+     * Replaces the row of a store's verification, or fails with {@code CONFLICT} if the stored row
+     * has another version. If no registration or schedule names the store, it removes the row, or
+     * fails with {@code NOT_FOUND}.
+     */
+    record ChangeVerification(VerificationRow row) implements Command {}
 
     /** Adds a receiver of notifications. Repeating it with the same id changes nothing. */
     record AddReceiver(ReceiverRow row) implements Command {}

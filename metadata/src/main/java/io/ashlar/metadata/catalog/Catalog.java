@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import java.util.Optional;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
@@ -20,6 +19,7 @@ import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
@@ -114,7 +114,8 @@ public final class Catalog implements MetadataClient {
                 new LeaderView.Findings(
                         reachability.impairments(tables),
                         List.of(),
-                        kubernetes.current(nowMillis * 1_000_000), Optional.empty());
+                        kubernetes.current(nowMillis * 1_000_000),
+                        Optional.empty());
         return new GroupState(
                 List.of(PEER),
                 "catalog",

@@ -271,6 +271,7 @@ public final class Chronicle {
                     Event.CertificatesReported _,
                     Event.ClusterFormed _,
                     Event.DeliveryRecorded _,
+                    Event.VerificationChanged _,
                     Event.DeviceClassSet _,
                     Event.DrillRequested _,
                     Event.DrillStarted _,

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.metadata.catalog.health.BackupProblems;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
@@ -9,6 +8,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.balance.BalanceStatus;
+import io.ashlar.metadata.catalog.health.BackupProblems;
 import io.ashlar.metadata.catalog.health.Health;
 import io.ashlar.metadata.catalog.health.HostHealth;
 import io.ashlar.metadata.catalog.health.Problems;
@@ -146,12 +146,14 @@ public final class Reader {
             case Query.ShowBalance q -> BalanceStatus.answer(tables, group.view(), q);
             case Query.ListJobs q -> JobLists.answer(tables, group.view(), q);
             case Query.ListCalendars q -> VolumeSchedules.answer(tables, q);
-            case Query.ListStores _ -> StoreRule.list(tables);
+            case Query.ListStores _ -> StoreRule.list(tables, group.clockMillis());
             case Query.ListSources q -> SourceRule.list(tables, q);
             case Query.ListReceivers() -> ReceiverRule.list(tables);
             case Query.ReadStore q ->
                     new Answer.NamedStores(
-                            tables.table(Schema.STORES).get(q.name()).stream().toList());
+                            tables.table(Schema.STORES).get(q.name()).stream().toList(),
+                            List.of(),
+                            group.clockMillis());
             case Query.ListProtectedStores q ->
                     new Answer.Stores(ProtectionRule.stores(tables, q.volume()));
             case Query.ListAppliedSchedules q ->

@@ -78,6 +78,8 @@ public final class TableCopy {
         tables.table(Schema.PROTECTED_JOBS)
                 .scan((job, _) -> to.accept(new TableRow.ProtectedJob(job)));
         tables.table(Schema.STORES).scan((_, row) -> to.accept(new TableRow.Store(row)));
+        tables.table(Schema.VERIFICATIONS)
+                .scan((_, row) -> to.accept(new TableRow.Verification(row)));
         tables.table(Schema.RECEIVERS).scan((_, row) -> to.accept(new TableRow.Receiver(row)));
         tables.table(Schema.CALENDARS).scan((id, row) -> to.accept(new TableRow.Calendar(id, row)));
         tables.table(Schema.SELECTORS).scan((_, row) -> to.accept(new TableRow.Selector(row)));
@@ -123,6 +125,8 @@ public final class TableCopy {
             case TableRow.Selector(var r) ->
                     add("selector", tables.table(Schema.SELECTORS), r.id(), r);
             case TableRow.Store(var r) -> add("store", tables.table(Schema.STORES), r.name(), r);
+            case TableRow.Verification(var r) ->
+                    add("verification", tables.table(Schema.VERIFICATIONS), r.location(), r);
             case TableRow.Receiver(var r) ->
                     add("receiver", tables.table(Schema.RECEIVERS), r.name(), r);
             case TableRow.Calendar(long id, var r) ->

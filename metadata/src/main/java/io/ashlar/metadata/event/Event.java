@@ -57,6 +57,7 @@ import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.metadata.model.VerificationRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeVersion;
@@ -703,6 +704,12 @@ public sealed interface Event {
 
     /** A registered backup store was removed. */
     record StoreRemoved(String name, String keyId) implements Event {}
+
+    /**
+     * The verification of a store has a new row, or none. Precondition: the stored row has the
+     * version before this one, and the runner of a running claim exists.
+     */
+    record VerificationChanged(VerificationRow row, boolean removed) implements Event {}
 
     /**
      * The derived schedules of some volumes were created, changed or removed. New schedules get the

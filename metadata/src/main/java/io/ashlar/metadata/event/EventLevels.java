@@ -71,6 +71,7 @@ final class EventLevels {
                     Event.RequestsExpired _ ->
                     15;
             case Event.SourceChanged _, Event.SourceAbandoned _ -> 16;
+            case Event.VerificationChanged _ -> V0_4_0;
             case Event.TokenRenewed _ -> V0_4_0;
             case Event.Overridden e when e.needsSource() -> V0_4_0;
             case Event.ClusterFormed e -> Math.max(1, e.versionLevel());

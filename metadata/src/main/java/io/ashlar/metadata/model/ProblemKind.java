@@ -34,6 +34,9 @@ public enum ProblemKind {
     SCHEDULE("schedule", Severity.NOTICE, Subject.VOLUME),
     BACKUP("backup", Severity.NOTICE, Subject.VOLUME),
     DRILL("drill", Severity.NOTICE, Subject.VOLUME),
+    /** Its subject is the name under which the store has the backups. */
+    BACKUP_DAMAGED("backup-damaged", Severity.NOTICE, Subject.VOLUME),
+    VERIFICATION_OVERDUE("verification-overdue", Severity.NOTICE, Subject.STORE),
     /** Its detail is the id of the oldest of its volumes. */
     NO_BACKUP("no-backup", Severity.REMINDER, Subject.NONE),
     KIT_UNCONFIRMED("kit-unconfirmed", Severity.REMINDER, Subject.STORE),

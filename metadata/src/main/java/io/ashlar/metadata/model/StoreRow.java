@@ -12,7 +12,13 @@ import java.util.stream.Stream;
  * @param keyId identifies the store's key without revealing it; empty if the store has none
  * @param kitConfirmed whether the current recovery kit is known to exist outside the cluster
  */
-public record StoreRow(String name, String location, String keyId, String sealed, String kitFile, boolean kitConfirmed) {
+public record StoreRow(
+        String name,
+        String location,
+        String keyId,
+        String sealed,
+        String kitFile,
+        boolean kitConfirmed) {
     public static final int MAX_STORES = 64;
 
     public boolean encrypted() {

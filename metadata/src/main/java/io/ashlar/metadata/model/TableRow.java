@@ -51,6 +51,9 @@ public sealed interface TableRow {
     /** A row of the table of registered backup stores. */
     record Store(StoreRow row) implements TableRow {}
 
+    /** A row of the table of the stores' verifications. */
+    record Verification(VerificationRow row) implements TableRow {}
+
     /** A row of the table of receivers of notifications. */
     record Receiver(ReceiverRow row) implements TableRow {}
 

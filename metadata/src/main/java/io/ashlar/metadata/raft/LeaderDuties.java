@@ -1,6 +1,5 @@
 package io.ashlar.metadata.raft;
 
-import io.ashlar.metadata.catalog.health.UnprotectedVolumes;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -22,6 +21,7 @@ import io.ashlar.metadata.catalog.Repairs;
 import io.ashlar.metadata.catalog.Schedules;
 import io.ashlar.metadata.catalog.Sessions;
 import io.ashlar.metadata.catalog.balance.Balancer;
+import io.ashlar.metadata.catalog.health.UnprotectedVolumes;
 import io.ashlar.metadata.catalog.periodic.CopyWatch;
 import io.ashlar.metadata.catalog.periodic.DeletedVolumeExpiry;
 import io.ashlar.metadata.catalog.periodic.MaintenanceExpiry;
@@ -31,6 +31,7 @@ import io.ashlar.metadata.catalog.periodic.SlowDevices;
 import io.ashlar.metadata.catalog.periodic.SpaceRelief;
 import io.ashlar.metadata.catalog.periodic.TemporarySnapshotExpiry;
 import io.ashlar.metadata.catalog.periodic.UpgradeFinalizer;
+import io.ashlar.metadata.catalog.periodic.VerificationSync;
 import io.ashlar.metadata.catalog.rules.HostKeyRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.codec.BatchCodec;
@@ -124,6 +125,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final RequestExpiry requests = new RequestExpiry();
     private final UpgradeFinalizer finalizer = new UpgradeFinalizer();
     private final UnprotectedVolumes unprotected = new UnprotectedVolumes();
+    private final VerificationSync verifications = new VerificationSync();
     private final Balancer balancer = new Balancer();
     private final Schedules schedules = new Schedules();
     private final SpaceRelief space = new SpaceRelief();
@@ -552,6 +554,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             due.addAll(balancer.due(view, group(0).view(), now));
             due.addAll(schedules.due(view, System.currentTimeMillis(), now));
             due.addAll(SelectorSync.due(view));
+            due.addAll(verifications.due(view, observed.nowMillis(), now));
             due.addAll(jobs.due(view, observed.nowMillis(), now));
             due.addAll(space.due(view, observed, now));
             due.addAll(MaintenanceExpiry.due(view, observed.nowMillis()));
@@ -592,7 +595,10 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                         System.currentTimeMillis())
                 .with(
                         new LeaderView.Findings(
-                                impairments(view), copies.stalled(), kubernetes.current(now), unprotected.poll(view, System.currentTimeMillis(), now)));
+                                impairments(view),
+                                copies.stalled(),
+                                kubernetes.current(now),
+                                unprotected.poll(view, System.currentTimeMillis(), now)));
     }
 
     private Impairments impairments(TablesView view) {

@@ -51,6 +51,7 @@ import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.TokenKey;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.Usage;
+import io.ashlar.metadata.model.VerificationRow;
 import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumeRow;
@@ -523,7 +524,14 @@ public final class Schema {
 
     /** The registered backup stores, by name. */
     public static final TableSpec<String, StoreRow> STORES =
-            declare("stores", KeyFormat.TEXT, message(StoreRow.class), row -> row.kitConfirmed() ? StorageFormat.SAFE_DEFAULTS : StorageFormat.MACHINES);
+            declare(
+                    "stores",
+                    KeyFormat.TEXT,
+                    message(StoreRow.class),
+                    row ->
+                            row.kitConfirmed()
+                                    ? StorageFormat.SAFE_DEFAULTS
+                                    : StorageFormat.MACHINES);
 
     /** The external sources, by the id of their volume. */
     public static final TableSpec<VolumeId, SourceRow> SOURCES =
@@ -617,6 +625,14 @@ public final class Schema {
                     KeyFormat.TEXT,
                     message(JoinTokenRow.class),
                     StorageFormat.MACHINES);
+
+    /** The periodic verification of each backup store, by its location. */
+    public static final TableSpec<String, VerificationRow> VERIFICATIONS =
+            declare(
+                    "verifications",
+                    KeyFormat.TEXT,
+                    message(VerificationRow.class),
+                    StorageFormat.SAFE_DEFAULTS);
 
     private Schema() {}
 

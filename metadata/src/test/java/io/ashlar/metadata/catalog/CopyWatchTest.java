@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.Optional;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -35,6 +34,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,7 +63,8 @@ class CopyWatchTest extends CatalogFixture {
     private List<String> stalledAt(long now) {
         watch.poll(tables, observed(reports), now);
         LeaderView.Findings found =
-                new LeaderView.Findings(Impairments.NONE, watch.stalled(), List.of(), Optional.empty());
+                new LeaderView.Findings(
+                        Impairments.NONE, watch.stalled(), List.of(), Optional.empty());
         return Reader.problems(tables, observed(reports).with(found)).stream()
                 .filter(problem -> problem.kind().equals(ProblemKind.COPY_STALLED.id()))
                 .map(Problem::message)

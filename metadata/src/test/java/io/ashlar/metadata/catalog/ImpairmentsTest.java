@@ -109,7 +109,12 @@ class ImpairmentsTest extends CatalogFixture {
             heartbeat(n, report);
         }
         return LeaderView.of(leader.reports(tables), Set.of(), Map.of(), now)
-                .with(new LeaderView.Findings(leader.impairments(tables), List.of(), List.of(), Optional.empty()));
+                .with(
+                        new LeaderView.Findings(
+                                leader.impairments(tables),
+                                List.of(),
+                                List.of(),
+                                Optional.empty()));
     }
 
     private Map<ServerId, Cause> blamed() {

@@ -49,6 +49,7 @@ import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.metadata.model.UnlistedMirror;
+import io.ashlar.metadata.model.VerificationRow;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -321,6 +322,7 @@ final class PairCommands {
                                 Optional.empty())),
                 new Command.SetStore(new StoreRow("main", "/main", "id", "sealed", "", true)),
                 new Command.RemoveStore("main", "id"),
+                new Command.ChangeVerification(VerificationRow.initial("/main", "main", 1)),
                 new Command.AddReceiver(
                         new ReceiverRow(
                                 "hook",

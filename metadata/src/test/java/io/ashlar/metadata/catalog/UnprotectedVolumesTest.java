@@ -90,7 +90,8 @@ class UnprotectedVolumesTest extends CatalogFixture {
         for (int n = 0; n < volumes; n++) {
             addVolume("v" + n, 1 << 20, 1);
         }
-        assertEquals("at least 256 volumes have no recent backup (v0, v1, v2, v3, v4, ...)", listed());
+        assertEquals(
+                "at least 256 volumes have no recent backup (v0, v1, v2, v3, v4, ...)", listed());
         UnprotectedVolumes scan = new UnprotectedVolumes();
         assertEquals("513 volumes have no recent backup (v0, v1, v2, v3, v4, ...)", after(scan, 0));
         for (int n = 0; n < volumes - 1; n++) {
@@ -109,7 +110,9 @@ class UnprotectedVolumesTest extends CatalogFixture {
         }
         LeaderView leader =
                 LeaderView.of(Map.of(), Set.of(), Map.of(), now)
-                        .with(new LeaderView.Findings(Impairments.NONE, List.of(), List.of(), found));
+                        .with(
+                                new LeaderView.Findings(
+                                        Impairments.NONE, List.of(), List.of(), found));
         return subjects(BackupProblems.reminders(tables, leader));
     }
 }

@@ -133,6 +133,7 @@ import io.ashlar.metadata.model.TokenKey;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.UnlistedMirror;
 import io.ashlar.metadata.model.Usage;
+import io.ashlar.metadata.model.VerificationRow;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeContent;
 import io.ashlar.metadata.model.VolumeExtent;
@@ -453,6 +454,20 @@ public final class Samples {
             new SnapshotLabels(new SnapshotKey(VOLUME, new SnapshotId(9)), LABELS);
     private static final StoreRow STORE =
             new StoreRow("main", "s3://b/p", "0a1b", "sealed", "/kit", false);
+    private static final VerificationRow VERIFICATION =
+            new VerificationRow(
+                    "/s",
+                    "main",
+                    1,
+                    new VerificationRow.Settings(2, 3),
+                    4,
+                    5,
+                    Optional.of(new VerificationRow.Pass(6, 7, 8, "db", 9)),
+                    new VerificationRow.Claim(10, true, 11, "gone"),
+                    List.of(
+                            new VerificationRow.Damage(
+                                    "db", "/key", 12, List.of("b"), "rot", List.of("p"), -13)),
+                    true);
     private static final SourceRow.Claim SOURCE_CLAIM = new SourceRow.Claim(7, new UUID(9, 8));
     private static final SourceRow SOURCE =
             new SourceRow(
@@ -780,7 +795,9 @@ public final class Samples {
                 new Event.SourceChanged(VOLUME, 3, Optional.empty()),
                 new Event.SourceAbandoned(VOLUME),
                 new Event.TokenRenewed(320, 5),
-                new Event.VersionRaised(17));
+                new Event.VersionRaised(17),
+                new Event.StoreSet(STORE.withKitConfirmed(true)),
+                new Event.VerificationChanged(VERIFICATION, true));
     }
 
     static List<Command> commands() {
@@ -1054,7 +1071,8 @@ public final class Samples {
                 new Command.AbandonSource(VOLUME),
                 new Command.RemoveSource(VOLUME),
                 new Command.RenewToken("ci", true),
-                new Command.FinalizeUpgrade(true));
+                new Command.FinalizeUpgrade(true),
+                new Command.ChangeVerification(VERIFICATION));
     }
 
     private static final ServerReport REPORT =
@@ -1330,7 +1348,8 @@ public final class Samples {
                                 0,
                                 ClusterSettings.DEFAULT,
                                 0,
-                                List.of(), List.of())),
+                                List.of(),
+                                List.of())),
                 new Reply.Answered(HANDOVER),
                 new Reply.Answered(
                         new Answer.Heard(
@@ -1388,7 +1407,8 @@ public final class Samples {
                                 5,
                                 SETTINGS,
                                 0,
-                                List.of(), List.of())),
+                                List.of(),
+                                List.of())),
                 new Reply.Answered(
                         new Answer.MembersChanged(
                                 List.of(
@@ -1432,7 +1452,8 @@ public final class Samples {
                                 0,
                                 ClusterSettings.DEFAULT,
                                 1,
-                                List.of(PROBLEM), List.of())),
+                                List.of(PROBLEM),
+                                List.of())),
                 new Reply.Answered(
                         new Answer.Volume(
                                 new VolumeView(
@@ -1758,7 +1779,7 @@ public final class Samples {
                         new Answer.ServerPaths(true, List.of("no path"), List.of(SERVER))),
                 new Reply.Answered(new Answer.Stores(List.of("/store"))),
                 new Reply.Answered(new Answer.Calendars(Map.of(7L, CALENDAR))),
-                new Reply.Answered(new Answer.NamedStores(List.of(STORE))),
+                new Reply.Answered(new Answer.NamedStores(List.of(STORE), List.of(), 0)),
                 new Reply.Answered(
                         new Answer.TablePart(
                                 List.of(
@@ -1882,7 +1903,11 @@ public final class Samples {
                                                 4)))),
                 new Reply.Answered(
                         new Answer.TablePart(List.of(new TableRow.Source(SOURCE)), true)),
-                new Reply.Answered(new Answer.NodeState(20_000, List.of("10.0.0.1"))));
+                new Reply.Answered(new Answer.NodeState(20_000, List.of("10.0.0.1"))),
+                new Reply.Answered(new Answer.NamedStores(List.of(), List.of(VERIFICATION), 9)),
+                new Reply.Answered(
+                        new Answer.TablePart(
+                                List.of(new TableRow.Verification(VERIFICATION)), true)));
     }
 
     /** Puts one row into every table. */
@@ -1914,6 +1939,7 @@ public final class Samples {
         tables.table(Schema.SELECTORS).put(SELECTOR.id(), SELECTOR);
         tables.table(Schema.SELECTED).put(VOLUME, SELECTED);
         tables.table(Schema.STORES).put(STORE.name(), STORE);
+        tables.table(Schema.VERIFICATIONS).put(VERIFICATION.location(), VERIFICATION);
         tables.table(Schema.RECEIVERS).put(RECEIVER.name(), RECEIVER);
         tables.table(Schema.SOURCES).put(VOLUME, SOURCE);
         tables.table(Schema.CALENDARS).put(7L, CALENDAR);

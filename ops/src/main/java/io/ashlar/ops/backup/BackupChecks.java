@@ -3,19 +3,33 @@ package io.ashlar.ops.backup;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.model.VerificationRow;
+import io.ashlar.metadata.model.VerificationRow.Damage;
 import io.ashlar.ops.backup.store.Backup;
+import io.ashlar.ops.backup.store.BackupStoreAccess;
 import io.ashlar.ops.backup.store.Backups;
+import io.ashlar.ops.backup.store.StoreLocation;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Verifies the backups in a store and repairs damaged ones. */
-public record BackupChecks(Backups backups) {
+/**
+ * Verifies the backups in a store and repairs damaged ones. If the cluster is up and uses the
+ * store, it records the results, so that its problems agree with them.
+ */
+public record BackupChecks(MetadataClient metadata, BackupStoreAccess store, Backups backups) {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupChecks.class);
 
     /**
      * Verifies one backup, all backups of a volume, or the whole store.
@@ -24,9 +38,12 @@ public record BackupChecks(Backups backups) {
      */
     public List<BackupCheckReport.Checked> verify(Optional<String> target) {
         Optional<SnapshotName> one = target.flatMap(SnapshotName::of);
-        Backups.Listing listing = backups.listing(one.map(SnapshotName::volume).or(() -> target));
+        Optional<String> volume = one.map(SnapshotName::volume).or(() -> target);
+        long startNanos = System.nanoTime();
+        Backups.Listing listing = backups.listing(volume);
         List<BackupCheckReport.Checked> checked =
                 verify(listing, name -> one.isEmpty() || one.get().snapshot().equals(name));
+        record(volume, checked, startNanos);
         if (checked.isEmpty()) {
             throw nothingToVerify(target);
         }
@@ -82,11 +99,48 @@ public record BackupChecks(Backups backups) {
                 verify(
                         backups.listing(Optional.of(volume)),
                         name -> damaged.contains(name) || name.equals(created));
+        record(Optional.of(volume), after, System.nanoTime());
         return new BackupRepairReport(
                 volume,
                 Optional.of(created),
                 names(after, true).stream().filter(damaged::contains).toList(),
                 after.stream().filter(backup -> !backup.damage().isEmpty()).toList());
+    }
+
+    /** Updates the cluster's record of one volume, or of the whole store. */
+    private void record(
+            Optional<String> volume, List<BackupCheckReport.Checked> checked, long startNanos) {
+        Map<String, Map<String, String>> causes = new TreeMap<>();
+        checked.stream()
+                .filter(backup -> !backup.damage().isEmpty())
+                .forEach(backup ->
+                        causes.computeIfAbsent(backup.volume(), _ -> new TreeMap<>())
+                                .put(backup.name(), backup.damage().getFirst()));
+        StoreVerifications rows = new StoreVerifications(metadata);
+        try {
+            String location = StoreLocation.of(store.location());
+            VerificationRow before = rows.change(location, (row, _) -> row);
+            before.damage().stream()
+                    .map(Damage::volume)
+                    .filter(name -> volume.stream().allMatch(name::equals))
+                    .forEach(name -> causes.putIfAbsent(name, Map.of()));
+            if (volume.isEmpty()) {
+                rows.change(location, (row, _) -> row.withMoreDamage(false));
+            }
+            causes.forEach((name, known) -> {
+                Optional<Damage> found =
+                        backups.scan(name)
+                                .damage(store.recordedKeySource(), before.damageOf(name), known);
+                rows.change(location, (row, _) -> row.withDamage(name, found));
+            });
+            if (volume.isEmpty() && !checked.isEmpty()) {
+                long millis = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
+                rows.change(location, (row, now) -> row.verifiedAsOf(now - millis));
+            }
+        } catch (StorageException e) {
+            // A verification needs no cluster. A runner finds the damage markers in its next pass.
+            LOG.debug("the result of the verification is not recorded: {}", e.getMessage());
+        }
     }
 
     private static Set<String> names(List<BackupCheckReport.Checked> checked, boolean intact) {

@@ -1,12 +1,12 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.ops.backup.store.Backups;
@@ -75,7 +75,8 @@ public final class StoreRegistration {
      * @param mark whether a store that is already registered may lack its marker
      * @param kitConfirmed whether this kit is known to exist outside the cluster
      */
-    public StoreRow register(StoreDefinition store, Path kit, boolean saveKit, boolean mark, boolean kitConfirmed) {
+    public StoreRow register(
+            StoreDefinition store, Path kit, boolean saveKit, boolean mark, boolean kitConfirmed) {
         StoreRow row = stores.toRow(store, kit).withKitConfirmed(kitConfirmed);
         if (!saveKit && row.sealed().isEmpty() && !Files.isRegularFile(kit)) {
             throw new StorageException(

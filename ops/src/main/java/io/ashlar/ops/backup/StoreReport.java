@@ -2,6 +2,7 @@ package io.ashlar.ops.backup;
 
 import io.ashlar.common.objects.BucketSettings;
 import io.ashlar.metadata.model.StoreRow;
+import io.ashlar.metadata.model.VerificationRow;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.TextTable;
 import java.util.Optional;
@@ -21,10 +22,16 @@ public record StoreReport(
         boolean ownCa,
         Optional<String> accessKeyId,
         Optional<String> secretsFile,
-        Optional<String> savedKit)
+        Optional<String> savedKit,
+        boolean kitConfirmed,
+        VerificationReport verification)
         implements Report {
 
-    public static StoreReport of(StoreRow row, BucketSettings bucket, Optional<String> savedKit) {
+    public static StoreReport of(
+            StoreRow row,
+            BucketSettings bucket,
+            Optional<String> savedKit,
+            VerificationRow verification) {
         return new StoreReport(
                 row.name(),
                 row.location(),
@@ -34,7 +41,9 @@ public record StoreReport(
                 !bucket.ca().isEmpty(),
                 nonEmpty(bucket.accessKey()),
                 nonEmpty(row.kitFile()),
-                savedKit);
+                savedKit,
+                row.kitConfirmed(),
+                VerificationReport.of(verification));
     }
 
     private static Optional<String> nonEmpty(String text) {
@@ -52,11 +61,15 @@ public record StoreReport(
         table.row(
                 "secrets",
                 secretsFile.map(file -> "in " + file).orElse("encrypted in the cluster"));
+        table.row("last verified", verification.lastVerified().orElse("never"));
+        verification.addTo(table);
         return table
                 + savedKit.map(file ->
                                 "\n\nThe recovery kit is "
                                         + file
-                                        + ".\nCopy it to a safe place outside the cluster: you need it if the cluster is lost.\nThen run 'ashlar store confirm " + name + "'.")
+                                        + ".\nCopy it to a safe place outside the cluster: you need it if the cluster is lost.\nThen run 'ashlar store confirm "
+                                        + name
+                                        + "'.")
                         .orElse("");
     }
 }

@@ -6,7 +6,6 @@ import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.ops.machine.ClusterVersions;
 import io.ashlar.ops.replication.ReplicationReport;
 import io.ashlar.ops.report.Report;
-import io.ashlar.ops.report.Warning;
 import java.util.Optional;
 import tools.jackson.databind.annotation.JsonSerialize;
 import tools.jackson.databind.ser.std.ToStringSerializer;

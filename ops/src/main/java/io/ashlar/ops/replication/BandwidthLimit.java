@@ -6,18 +6,23 @@ import java.util.concurrent.TimeUnit;
  * Paces requests by the size of their answers. An answer's size is unknown in advance, so each
  * request pays its maximum, and gets the rest back. Thread-safe.
  */
-final class BandwidthLimit {
+public final class BandwidthLimit {
 
     /** How much unused time is kept. It covers the round trip for which a refund is outstanding. */
     private static final long BURST_NANOS = 250_000_000;
 
-    private final long bytesPerSecond;
+    private long bytesPerSecond;
     private long nextNanos;
 
     /** A rate of 0 means no limit. */
-    BandwidthLimit(long bytesPerSecond, long nowNanos) {
+    public BandwidthLimit(long bytesPerSecond, long nowNanos) {
         this.bytesPerSecond = bytesPerSecond;
         this.nextNanos = nowNanos;
+    }
+
+    /** Sets the rate for later requests. */
+    public synchronized void setRate(long nextBytesPerSecond) {
+        bytesPerSecond = nextBytesPerSecond;
     }
 
     /** Pays for a request and returns 0, or returns the nanoseconds to wait. */
@@ -29,7 +34,7 @@ final class BandwidthLimit {
         return 0;
     }
 
-    synchronized void pay(long bytes) throws InterruptedException {
+    public synchronized void pay(long bytes) throws InterruptedException {
         for (long wait = tryPay(bytes, System.nanoTime());
                 wait > 0;
                 wait = tryPay(bytes, System.nanoTime())) {

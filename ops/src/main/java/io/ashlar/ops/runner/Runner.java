@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The daemon that runs scheduled backups, restore drills and replication, and serves external
- * sources. Each kind of task has a thread that polls, and each task has a thread of its own.
- * Thread-safe.
+ * The daemon that runs scheduled backups, restore drills, verifications and replication, and serves
+ * external sources. Each kind of task has a thread that polls, and each task has a thread of its
+ * own. Thread-safe.
  */
 public final class Runner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Runner.class);
@@ -81,6 +81,10 @@ public final class Runner implements AutoCloseable {
                 List.of(
                         drills,
                         new Poller<>("serve external sources", client, new Sources(id, access)),
+                        new Poller<>(
+                                "verify backups",
+                                client,
+                                new Verifications(id, VerificationTask.Context.of(access))),
                         new Poller<>("replicate", client, new Replicator(id, access)),
                         new Poller<>("run scheduled backups", client, backups));
         metrics.show(

@@ -1,5 +1,6 @@
 package io.ashlar.ops.api;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -135,6 +136,27 @@ class BackupStoresApiTest {
                 assertEquals(List.of("main", "main", "main"), page.findValuesAsString("store"));
                 assertEquals(1, queries.seen(), list);
             }
+        }
+    }
+
+    @Test
+    void aVerificationIsRecordedInTheCluster() throws IOException {
+        Path store = Files.createDirectory(directory.resolve("named"));
+        SampleBackups.create(store, "monday").close();
+        try (TestApi api = api(Optional.empty())) {
+            CommandRunner commands = CommandRunner.on(api.cluster);
+            commands.ashlar("store add named %s --no-key --save-kit %1$s.kit".formatted(store));
+            commands.ashlar("backup verify");
+            JsonNode stores = api.admin.send("GET /v1/backup-stores").expect(200);
+            assertEquals(
+                    1,
+                    stores.findValues("lastVerified").stream().filter(JsonNode::isString).count());
+
+            Files.write(store.resolve("db/backups/monday"), "ASHBACK1".getBytes(UTF_8));
+            String verify = "POST " + BACKUPS.replace("main", "named") + "/monday/verify";
+            api.admin.await(api.admin.send(verify).expect(202));
+            JsonNode health = api.admin.send("GET /v1/health").expect(200);
+            assertEquals("backup-damaged", health.at("/problems/0/kind").asString());
         }
     }
 

@@ -62,6 +62,9 @@ class CatalogCommandsTest {
             notify remove: RemoveReceiver
             store set: SetStore
             store confirm: SetStore
+            store verification: ChangeVerification
+            backup verify: ChangeVerification
+            backup repair: ChangeVerification
             store remove: RemoveStore
             rewrite abandon: StartRewrite EndRewrite
             rewrite finish: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot SetLabels
@@ -109,7 +112,7 @@ class CatalogCommandsTest {
             replication demote: ChangeRole
             replication promote: ChangeRole
             replication rejoin: ChangeRole
-            runner: RegisterRunner RemoveRunner RecordBackup EndJob StartDrill CreateDrillVolume DeleteDrillVolume EndDrill ReportCertificates ReportRemote CreateReplication AdvanceReplication MatchVolumes RecordPeerSettings AdoptIdentity
+            runner: ChangeVerification RegisterRunner RemoveRunner RecordBackup EndJob StartDrill CreateDrillVolume DeleteDrillVolume EndDrill ReportCertificates ReportRemote CreateReplication AdvanceReplication MatchVolumes RecordPeerSettings AdoptIdentity
             api: OnBehalf IfMatch RecordRequest StartOperation UpdateOperation ServePeer ReportPeriod
             csi: CreateVolume CloneSnapshot GrowVolume ConfigureVolume DeleteVolume PublishVolume UnpublishVolume PlanSnapshots DeleteSnapshot
             csi-failover: UnpublishVolume
@@ -123,8 +126,8 @@ class CatalogCommandsTest {
             csi-share, host-key list, host-key show, backup serve, source list, source wait,
             snapshot diff, snapshot list, snapshot mark, snapshot schedules,
             notify list, store kit, store list, store show, login, logout, support-bundle,
-            backup claims, backup delete, backup list, backup prune, backup release, backup repair,
-            backup schedules, backup tables, backup verify, rewrite list, hold list, job list,
+            backup claims, backup delete, backup list, backup prune, backup release,
+            backup schedules, backup tables, rewrite list, hold list, job list,
             bench, attach, detach, server list, status, explain, doctor, events, top, df, console,
             device adopt, device describe, device export, device grow, device inspect, device replace,
             device verify, balance, token list, metadata add, metadata check, metadata export,

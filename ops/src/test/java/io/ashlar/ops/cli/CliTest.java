@@ -135,7 +135,6 @@ class CliTest extends CommandRunner {
                 status.at("/versions/0").toString());
         // Scripts wait for an empty list between the steps of an upgrade.
         assertEquals(0, status.get("problems").size());
-        assertEquals("no-backup", status.at("/reminders/0/kind").asString());
 
         ashlar(1, "doctor -o json");
         JsonNode doctor = Json.MAPPER.readTree(out);

@@ -38,7 +38,7 @@ class CommandStyleTest extends OnFakeSite {
                     "login|logout|support-bundle|cluster finalize",
                     "volume (create|etag|grow|handover|override|purge|reconnect|rekey|rename)",
                     "volume (undelete|(un)?protect|(un)?publish)|snapshot (diff|mark)|(un)?mount",
-                    "store (add|set|kit)|notify (add|test)",
+                    "store (add|set|kit|confirm|verification)|notify (add|test)",
                     "backup (claims|tables)|replication (demote|set|test)|rewrite abandon",
                     "host-key (create|rotate|confirm)",
                     "source (move|skip-unreadable|abandon)",

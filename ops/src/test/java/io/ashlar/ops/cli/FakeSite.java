@@ -299,7 +299,8 @@ public final class FakeSite implements MetadataClient {
                                         heard.impairments(catalog.tables())
                                                 .withSlowPeers(slowPeers),
                                         stalled,
-                                        List.of(), Optional.empty())));
+                                        List.of(),
+                                        Optional.empty())));
     }
 
     @Override

@@ -41,7 +41,7 @@ class SealedStoresTest {
                         BucketSettings.NONE);
         Path kit = directory.resolve("kit");
 
-        registration.register(store, kit, true, false);
+        registration.register(store, kit, true, false, false);
         Files.delete(kit);
         assertEquals(store, stores.definition("main"));
         assertFalse(stores.row("main").sealed().contains(store.key()));
@@ -50,7 +50,7 @@ class SealedStoresTest {
         // As after an import of the tables into a cluster with another sealing key.
         Files.writeString(sealing, SealingKey.generate());
         assertThrows(StorageException.class, () -> stores.definition("main"));
-        registration.register(store, kit, false, false);
+        registration.register(store, kit, false, false, false);
         assertEquals(store, stores.definition("main"));
     }
 }

@@ -117,7 +117,8 @@ final class StatedLimits {
                         64,
                         (_, n) ->
                                 new Command.SetStore(
-                                        new StoreRow("s" + n, "/s" + n, "id", "sealed", "", false))),
+                                        new StoreRow(
+                                                "s" + n, "/s" + n, "id", "sealed", "", false))),
                 count("remotes", 32, (_, n) -> new Command.SetRemote("r" + n, REMOTE)),
                 count(
                         "replication groups",

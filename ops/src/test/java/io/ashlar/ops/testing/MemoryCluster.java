@@ -186,7 +186,8 @@ public final class MemoryCluster extends FaultyClient {
                                 0,
                                 real.settings(),
                                 0,
-                                List.of(), List.of()));
+                                List.of(),
+                                List.of()));
     }
 
     /** Lists the servers with their reports and problems. */

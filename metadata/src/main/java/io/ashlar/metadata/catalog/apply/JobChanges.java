@@ -116,6 +116,7 @@ final class JobChanges {
                                 put(tables, job, withoutRunner(job.state(), e.failure()));
                             });
                     DrillChanges.runnerRemoved(tables, e);
+                    StoreChanges.runnerRemoved(tables, runner.id());
                     tables.runners().remove(runner.id());
                 });
     }

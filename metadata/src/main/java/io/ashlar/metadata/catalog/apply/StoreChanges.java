@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.metadata.catalog.rules.StoreRule;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.VerificationRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.util.Optional;
@@ -30,5 +31,29 @@ final class StoreChanges {
         }
         tables.table(Schema.STORES).remove(e.name());
         return Outcome.DONE;
+    }
+
+    static Outcome verification(Tables tables, Event.VerificationChanged e) {
+        Optional<String> obstacle = StoreRule.obstacleToChange(tables, e.row());
+        if (obstacle.isPresent()) {
+            return new Outcome.Stale(obstacle.get());
+        }
+        if (e.removed()) {
+            tables.table(Schema.VERIFICATIONS).remove(e.row().location());
+        } else {
+            tables.table(Schema.VERIFICATIONS).put(e.row().location(), e.row());
+        }
+        return Outcome.DONE;
+    }
+
+    /** Ends the claims of a runner on verifications, so that another one can resume them. */
+    static void runnerRemoved(Tables tables, long runner) {
+        for (VerificationRow row : tables.table(Schema.VERIFICATIONS).rows()) {
+            VerificationRow.Claim claim = row.claim();
+            if (claim.running() && claim.runner() == runner) {
+                VerificationRow released = row.with(claim.ended(claim.atMillis(), claim.failure()));
+                tables.table(Schema.VERIFICATIONS).put(row.location(), released.next(row.store()));
+            }
+        }
     }
 }

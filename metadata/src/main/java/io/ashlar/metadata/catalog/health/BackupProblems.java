@@ -1,10 +1,14 @@
 package io.ashlar.metadata.catalog.health;
 
+import io.ashlar.common.config.ShellWord;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.StoreReference;
 import io.ashlar.metadata.model.StoreRow;
+import io.ashlar.metadata.model.Utf8;
+import io.ashlar.metadata.model.VerificationRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
@@ -14,6 +18,68 @@ import java.util.stream.Stream;
 public final class BackupProblems {
 
     private BackupProblems() {}
+
+    /** Describes the first damaged backups, and the first stores whose verification is late. */
+    static List<Problem> find(TablesView tables, long nowMillis) {
+        List<VerificationRow> rows = tables.table(Schema.VERIFICATIONS).rows();
+        return Stream.concat(
+                        rows.stream()
+                                .flatMap(row -> row.damage().stream().map(one -> damaged(row, one)))
+                                .limit(ProblemKind.MAX_LISTED),
+                        rows.stream()
+                                .filter(row -> row.isOverdue(nowMillis))
+                                .limit(ProblemKind.MAX_LISTED)
+                                .map(row -> overdue(tables, row)))
+                .toList();
+    }
+
+    private static Problem damaged(VerificationRow row, VerificationRow.Damage damage) {
+        String volume = damage.volume();
+        List<String> names = damage.backups().stream().map(name -> volume + "@" + name).toList();
+        int more = damage.count() - names.size();
+        String options =
+                StoreReference.options(
+                        row.location(),
+                        row.store().isEmpty()
+                                ? damage.keySource()
+                                : StoreReference.toStore(row.store()));
+        String others =
+                row.damage().size() > ProblemKind.MAX_LISTED
+                        ? ". The store has damaged backups of %s%s volumes"
+                                .formatted(row.moreDamage() ? "at least " : "", row.damage().size())
+                        : "";
+        return ProblemKind.BACKUP_DAMAGED.of(
+                volume,
+                "store '%s' has damaged backups: %s%s (%s). Run 'ashlar backup repair %s %s', and delete each one that stays damaged, as with 'ashlar backup delete %7$s %6$s'%8$s"
+                        .formatted(
+                                row.nameOrLocation(),
+                                String.join(", ", names),
+                                more > 0 ? " and " + more + " more" : "",
+                                Utf8.oneLine(damage.cause(), VerificationRow.MAX_TEXT),
+                                volume,
+                                options,
+                                names.isEmpty() ? volume : names.getFirst(),
+                                others));
+    }
+
+    private static Problem overdue(TablesView tables, VerificationRow row) {
+        String cause;
+        if (tables.runners().rows().isEmpty()) {
+            cause = "no runner is alive; start 'ashlar runner'";
+        } else if (!row.claim().failure().isEmpty()) {
+            cause = row.claim().failure();
+        } else {
+            cause = "the runners are still reading them";
+        }
+        return ProblemKind.VERIFICATION_OVERDUE.of(
+                row.nameOrLocation(),
+                "the backups in store '%s' have not all been verified within %s: %s. To change the period or the rate, add --every or --bandwidth to 'ashlar store verification %s'"
+                        .formatted(
+                                row.nameOrLocation(),
+                                row.settings().period().orElseThrow(),
+                                cause,
+                                ShellWord.of(row.nameOrLocation())));
+    }
 
     /** Returns the problems of the severity {@link ProblemKind.Severity#REMINDER}. */
     public static List<Problem> reminders(TablesView tables, LeaderView leader) {

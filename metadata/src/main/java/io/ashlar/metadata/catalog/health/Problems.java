@@ -151,6 +151,7 @@ public final class Problems {
                                         MissingData.describe(volume).orElseThrow())));
         problems.addAll(ScheduleProblems.find(tables, leader.nowMillis()));
 
+        problems.addAll(BackupProblems.find(tables, leader.clockMillis()));
         Health health = new Health(tables, leader, Set.of());
         problems.addAll(LostBlockProblems.find(health));
         problems.addAll(ReplicationProblems.find(health));

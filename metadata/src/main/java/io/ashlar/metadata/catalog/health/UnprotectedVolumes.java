@@ -71,7 +71,9 @@ public final class UnprotectedVolumes {
                     "%s no recent backup (%s%s): schedule backups, or set the label backup=none where none is needed"
                             .formatted(
                                     quantifier
-                                            + (count == 1 ? "1 volume has" : count + " volumes have"),
+                                            + (count == 1
+                                                    ? "1 volume has"
+                                                    : count + " volumes have"),
                                     oldest.stream()
                                             .map(VolumeRow::name)
                                             .collect(Collectors.joining(", ")),

@@ -59,6 +59,7 @@ public final class Planner {
             case Command.SetSelector c -> SelectorPlans.set(tables, c);
             case Command.RemoveSelector c -> SelectorPlans.remove(tables, c);
             case Command.SetStore c -> StorePlans.set(tables, c);
+            case Command.ChangeVerification c -> StorePlans.verification(tables, c);
             case Command.RemoveStore c -> StorePlans.remove(tables, c);
             case Command.AddReceiver c -> ReceiverPlans.add(tables, c);
             case Command.RemoveReceiver c -> ReceiverPlans.remove(tables, c);

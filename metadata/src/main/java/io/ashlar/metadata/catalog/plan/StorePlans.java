@@ -8,6 +8,7 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.StoreReference;
 import io.ashlar.metadata.model.StoreRow;
+import io.ashlar.metadata.model.VerificationRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
@@ -44,6 +45,25 @@ final class StorePlans {
         }
         Refusal.throwIfPresent(ErrorCode.IN_USE, StoreRule.obstacleToRemoval(tables, row.get()));
         return new Plan.Proposed(new Event.StoreRemoved(c.name(), c.keyId()));
+    }
+
+    static Plan verification(TablesView tables, Command.ChangeVerification c) {
+        VerificationRow row = c.row();
+        if (row.settings().periodSeconds() < 0
+                || row.settings().bytesPerSecond() < 0
+                || row.damage().size() > VerificationRow.MAX_DAMAGED_VOLUMES) {
+            throw Refusal.invalid("the verification has a negative setting, or too many volumes");
+        }
+        Optional<String> name = StoreRule.at(tables, row.location()).map(StoreRow::name);
+        boolean unused = name.isEmpty() && !StoreRule.isScheduled(tables, row.location());
+        if (unused && row.version() == 0) {
+            throw Refusal.notFound(
+                    "%s is not a registered store, and no schedule uses it"
+                            .formatted(row.location()));
+        }
+        VerificationRow next = row.next(name.orElse(""));
+        Refusal.throwIfPresent(ErrorCode.CONFLICT, StoreRule.obstacleToChange(tables, next));
+        return new Plan.Proposed(new Event.VerificationChanged(next, unused));
     }
 
     /** Refuses a task that names an unknown store, or that omits the key of a registered one. */

@@ -171,6 +171,7 @@ public final class Conflicts {
                     Event.ReceiverTestRequested _,
                     Event.StoreRemoved _,
                     Event.StoreSet _,
+                    Event.VerificationChanged _,
                     Event.SelectorsApplied _,
                     Event.ServerDraining _,
                     Event.ServerExpired _,

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.rules;
 
-import java.util.Optional;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
@@ -16,6 +15,7 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,8 +52,12 @@ public record LeaderView(
      * @param unprotected the volumes without a recent backup, as of the last scan of all volumes
      */
     public record Findings(
-            Impairments impairments, List<StalledCopy> stalled, List<Problem> kubernetes, Optional<Problem> unprotected) {
-        public static final Findings NONE = new Findings(Impairments.NONE, List.of(), List.of(), Optional.empty());
+            Impairments impairments,
+            List<StalledCopy> stalled,
+            List<Problem> kubernetes,
+            Optional<Problem> unprotected) {
+        public static final Findings NONE =
+                new Findings(Impairments.NONE, List.of(), List.of(), Optional.empty());
     }
 
     /** The view of a newly elected leader. */

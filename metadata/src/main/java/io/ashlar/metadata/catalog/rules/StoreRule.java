@@ -5,6 +5,7 @@ import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.StoreReference;
 import io.ashlar.metadata.model.StoreRow;
+import io.ashlar.metadata.model.VerificationRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
@@ -18,9 +19,11 @@ public final class StoreRule {
     private StoreRule() {}
 
     /** Lists the stores by name, without their secrets. */
-    public static Answer.NamedStores list(TablesView tables) {
+    public static Answer.NamedStores list(TablesView tables, long nowMillis) {
         return new Answer.NamedStores(
-                tables.table(Schema.STORES).rows().stream().map(StoreRow::withoutSecrets).toList());
+                tables.table(Schema.STORES).rows().stream().map(StoreRow::withoutSecrets).toList(),
+                tables.table(Schema.VERIFICATIONS).rows(),
+                nowMillis);
     }
 
     /** Returns the store that is registered at a location. */
@@ -55,6 +58,26 @@ public final class StoreRule {
                 .map(_ ->
                         "a restore from store '%s' has not ended: see 'ashlar rewrite list'"
                                 .formatted(row.name()));
+    }
+
+    /** Returns why this cannot be the next row of a store's verification. */
+    public static Optional<String> obstacleToChange(TablesView tables, VerificationRow next) {
+        long stored =
+                tables.table(Schema.VERIFICATIONS)
+                        .get(next.location())
+                        .map(VerificationRow::version)
+                        .orElse(0L);
+        if (next.version() != stored + 1) {
+            return Optional.of("the verification of " + next.location() + " has changed");
+        }
+        return next.claim().running() && tables.runners().get(next.claim().runner()).isEmpty()
+                ? Optional.of("the runner has no session")
+                : Optional.empty();
+    }
+
+    /** Whether a schedule sends backups to a location. */
+    public static boolean isScheduled(TablesView tables, String location) {
+        return tables.jobs().rows().stream().anyMatch(job -> job.task().store().equals(location));
     }
 
     private static Stream<BackupTask> tasks(TablesView tables, String location) {

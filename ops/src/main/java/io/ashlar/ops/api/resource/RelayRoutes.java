@@ -14,6 +14,7 @@ import io.ashlar.metadata.codec.ReplyCodec;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.StoreReference;
 import io.ashlar.metadata.model.StoreRow;
+import io.ashlar.metadata.model.VerificationRow;
 import io.ashlar.ops.api.job.ApiSettings;
 import io.ashlar.ops.api.route.Access;
 import io.ashlar.ops.api.route.Call;
@@ -21,7 +22,7 @@ import io.ashlar.ops.api.route.EventVisibility;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.apiclient.relay.RelayMessages;
 import io.ashlar.ops.apiclient.relay.RelayMessages.Encoded;
-import io.ashlar.ops.backup.store.NamedStores;
+import io.ashlar.ops.backup.StoreVerifications;
 import io.ashlar.ops.cluster.Arguments;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -112,7 +113,7 @@ record RelayRoutes(ApiSettings settings, Supplier<RelayMessages.Peers> peers) {
 
     /** Lists the stores that the token can name, which include this instance's own. */
     private Answer stores(Call call) {
-        List<StoreRow> registered = new NamedStores(call.cluster()).list();
+        Answer.NamedStores all = new StoreVerifications(call.cluster()).list();
         List<StoreRow> rows = new ArrayList<>();
         settings.offered(call)
                 .byName()
@@ -120,7 +121,7 @@ record RelayRoutes(ApiSettings settings, Supplier<RelayMessages.Peers> peers) {
                     boolean encrypted =
                             StoreReference.name(store.keySource())
                                     .map(known ->
-                                            registered.stream()
+                                            all.rows().stream()
                                                     .anyMatch(row ->
                                                             row.name().equals(known)
                                                                     && row.encrypted()))
@@ -133,8 +134,15 @@ record RelayRoutes(ApiSettings settings, Supplier<RelayMessages.Peers> peers) {
                                             : EventVisibility.HIDDEN,
                                     encrypted ? EventVisibility.HIDDEN : "",
                                     "",
-                                    "", false));
+                                    "",
+                                    false));
                 });
-        return new Answer.NamedStores(rows);
+        return new Answer.NamedStores(
+                rows,
+                all.verifications().stream()
+                        .filter(row -> !row.store().isEmpty())
+                        .map(VerificationRow::withoutDetails)
+                        .toList(),
+                all.nowMillis());
     }
 }

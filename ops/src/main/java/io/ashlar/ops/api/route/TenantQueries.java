@@ -205,7 +205,8 @@ final class TenantQueries {
                 0,
                 ClusterSettings.DEFAULT,
                 0,
-                List.of(), List.of());
+                List.of(),
+                List.of());
     }
 
     /**

@@ -34,6 +34,8 @@ import io.ashlar.ops.backup.BackupLists;
 import io.ashlar.ops.backup.BackupRestore;
 import io.ashlar.ops.backup.BackupsReport;
 import io.ashlar.ops.backup.RestoreOptions;
+import io.ashlar.ops.backup.StoreVerifications;
+import io.ashlar.ops.backup.VerificationReport;
 import io.ashlar.ops.backup.store.Backup;
 import io.ashlar.ops.backup.store.BackupOwner;
 import io.ashlar.ops.backup.store.BackupStoreAccess;
@@ -59,14 +61,19 @@ public final class BackupRoutes {
             String name,
             @JsonPropertyDescription(
                             "The options that select this store in a backup command. `LOCATION` and `FILE` stand for paths that the API does not reveal.")
-                    String options) {
-        static BackupStore of(String name, BackupStoreAccess store) {
+                    String options,
+            @JsonPropertyDescription("When the last complete verification of its backups began.")
+                    @TextForm(time = true)
+                    Optional<String> lastVerified) {
+        static BackupStore of(String name, BackupStoreAccess store, Answer.NamedStores all) {
             String key = store.keySource();
             return new BackupStore(
                     name,
                     StoreReference.options(
                             "LOCATION",
-                            key.isEmpty() || StoreReference.isReference(key) ? key : "FILE"));
+                            key.isEmpty() || StoreReference.isReference(key) ? key : "FILE"),
+                    VerificationReport.of(StoreVerifications.at(all, store.location()))
+                            .lastVerified());
         }
     }
 
@@ -267,8 +274,9 @@ public final class BackupRoutes {
     }
 
     private List<BackupStore> stores(Call call) {
+        Answer.NamedStores all = new StoreVerifications(call.cluster()).list();
         return settings.offered(call).byName().entrySet().stream()
-                .map(store -> BackupStore.of(store.getKey(), store.getValue()))
+                .map(store -> BackupStore.of(store.getKey(), store.getValue(), all))
                 .toList();
     }
 
@@ -459,12 +467,13 @@ public final class BackupRoutes {
 
     private Job verify(Call call) {
         SnapshotName name = name(call);
+        BackupStoreAccess store = store(call);
         return start(
                 call,
                 name.volume(),
-                (_, backups) -> {
+                (job, backups) -> {
                     List<String> damage =
-                            new BackupChecks(backups)
+                            new BackupChecks(job.cluster(), store, backups)
                                     .verify(Optional.of(name.toString()))
                                     .getFirst()
                                     .damage();

@@ -139,7 +139,7 @@ public final class BackupCommands {
     }
 
     /** Checks show no progress. If no backup matches, a background caller waits for the end. */
-    private static BackupChecks checks(Backups backups, Optional<String> target) {
+    private BackupChecks checks(StoreOptions store, Backups backups, Optional<String> target) {
         if (BackgroundCommand.isThisProcess()) {
             Optional<SnapshotName> one = target.flatMap(SnapshotName::of);
             if (backups.listing(one.map(SnapshotName::volume).or(() -> target)).backups().stream()
@@ -148,7 +148,7 @@ public final class BackupCommands {
                 BackgroundCommand.workBegins();
             }
         }
-        return new BackupChecks(backups);
+        return new BackupChecks(session, store.access(session), backups);
     }
 
     private BackupCreation creation(StoreOptions store) {
@@ -431,7 +431,9 @@ public final class BackupCommands {
                 run(
                         store,
                         (jobs, name) -> jobs.verify(name, target),
-                        backups -> new BackupCheckReport(checks(backups, target).verify(target)));
+                        backups ->
+                                new BackupCheckReport(
+                                        checks(store, backups, target).verify(target)));
         long damaged = report.backups().stream().filter(one -> !one.damage().isEmpty()).count();
         if (damaged > 0) {
             throw new StorageException(
@@ -452,7 +454,7 @@ public final class BackupCommands {
                 run(
                         store,
                         backups ->
-                                checks(backups, Optional.of(volume))
+                                checks(store, backups, Optional.of(volume))
                                         .repair(
                                                 volume,
                                                 () -> creation(store).repair(backups, volume)));

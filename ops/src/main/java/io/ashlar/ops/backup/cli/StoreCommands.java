@@ -1,12 +1,19 @@
 package io.ashlar.ops.backup.cli;
 
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.config.Period;
 import io.ashlar.common.id.ObjectNames;
 import io.ashlar.common.objects.BucketSettings;
 import io.ashlar.metadata.model.StoreRow;
+import io.ashlar.metadata.model.VerificationRow;
+import io.ashlar.ops.backup.ScheduleChange;
 import io.ashlar.ops.backup.StoreRegistration;
 import io.ashlar.ops.backup.StoreReport;
+import io.ashlar.ops.backup.StoreVerifications;
 import io.ashlar.ops.backup.StoresReport;
+import io.ashlar.ops.backup.VerificationReport;
 import io.ashlar.ops.backup.store.BackupKey;
+import io.ashlar.ops.backup.store.BackupStoreAccess;
 import io.ashlar.ops.backup.store.NamedStores;
 import io.ashlar.ops.backup.store.RecoveryKit;
 import io.ashlar.ops.backup.store.StoreDefinition;
@@ -38,6 +45,7 @@ public final class StoreCommands {
     private final Session session;
     private final NamedStores stores;
     private final StoreRegistration registration;
+    private final StoreVerifications verifications;
 
     @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -45,6 +53,7 @@ public final class StoreCommands {
         this.session = session;
         this.stores = new NamedStores(session);
         this.registration = new StoreRegistration(session, session.warnings());
+        this.verifications = new StoreVerifications(session);
     }
 
     @Command(
@@ -103,13 +112,14 @@ public final class StoreCommands {
                     registration.isKitConfirmed(store, store.equals(saved)));
         } else if (name.isPresent() && location.isPresent()) {
             Path file = saveKit.orElse(kitPath(name.get(), ""));
-            StoreDefinition store = define(
+            StoreDefinition store =
+                    define(
                             name.get(),
                             StoreLocation.of(location.get()),
                             noKey ? Optional.of("") : key.map(BackupKey::readText),
                             file,
                             bucket);
-register(store, file, true, false, registration.isKitConfirmed(store, false));
+            register(store, file, true, false, registration.isKitConfirmed(store, false));
         } else {
             throw usage("Missing required parameters: 'NAME' and 'LOCATION', or --kit");
         }
@@ -158,13 +168,15 @@ register(store, file, true, false, registration.isKitConfirmed(store, false));
                 false);
     }
 
-    private void register(StoreDefinition store, Path kit, boolean saveKit, boolean mark, boolean kitConfirmed) {
+    private void register(
+            StoreDefinition store, Path kit, boolean saveKit, boolean mark, boolean kitConfirmed) {
         StoreRow row = registration.register(store, kit, saveKit, mark, kitConfirmed);
         session.print(
                 StoreReport.of(
                         row,
                         store.bucket(),
-                        Optional.of(StoreLocation.absolute(kit)).filter(_ -> saveKit)));
+                        Optional.of(StoreLocation.absolute(kit)).filter(_ -> saveKit),
+                        StoreVerifications.of(verifications.list(), row)));
     }
 
     private static Path kitPath(String name, String suffix) {
@@ -181,14 +193,50 @@ register(store, file, true, false, registration.isKitConfirmed(store, false));
 
     @Command(name = "list", description = "Lists the registered stores.")
     void list() {
-        session.print(StoresReport.of(stores.list()));
+        session.print(StoresReport.of(verifications.list()));
     }
 
     @Command(name = "show", description = "Shows a store's settings, without its secrets.")
     void show(@Parameters(paramLabel = "NAME") String name) {
+        StoreRow row = stores.row(name);
         session.print(
                 StoreReport.of(
-                        stores.row(name), stores.definition(name).bucket(), Optional.empty()));
+                        row,
+                        stores.definition(name).bucket(),
+                        Optional.empty(),
+                        StoreVerifications.of(verifications.list(), row)));
+    }
+
+    @Command(
+            name = "verification",
+            description = "Shows or changes a store's periodic verification.")
+    void verification(
+            @Parameters(paramLabel = "STORE") String store,
+            @Option(
+                            names = "--every",
+                            paramLabel = "PERIOD|off",
+                            converter = ScheduledBackupCommands.DrillsConverter.class,
+                            description = "The period (initially 30d).")
+                    Optional<String> every,
+            @Option(
+                            names = "--bandwidth",
+                            paramLabel = "SIZE",
+                            description = "Bytes per second (initially 0: automatic).")
+                    Optional<ByteSize> bandwidth) {
+        Optional<Long> seconds =
+                every.map(text -> ScheduleChange.parseDrills(text).map(Period::seconds).orElse(0L));
+        VerificationRow changed =
+                verifications.change(
+                        stores.resolve(new BackupStoreAccess(store, "")).location(),
+                        (row, now) ->
+                                row.with(
+                                        new VerificationRow.Settings(
+                                                seconds.orElse(row.settings().periodSeconds()),
+                                                bandwidth
+                                                        .map(ByteSize::bytes)
+                                                        .orElse(row.settings().bytesPerSecond())),
+                                        now));
+        session.print(VerificationReport.of(changed));
     }
 
     @Command(

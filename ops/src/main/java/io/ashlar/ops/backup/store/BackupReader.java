@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.DoubleConsumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -106,9 +107,15 @@ record BackupReader(VolumeStore store) {
 
     /** Verifies backups. The result omits those that were deleted during the verification. */
     List<Backups.Checked> verify(List<Backup> backups) {
+        return verify(backups, new Verification(store)::run);
+    }
+
+    /** Like {@link #verify(List)}, with a verification that may read less. */
+    List<Backups.Checked> verify(
+            List<Backup> backups, Function<List<Backup>, List<Backups.Checked>> verification) {
         List<Backups.Checked> results = new ArrayList<>();
         StoredPacks packs = StoredPacks.list(store);
-        for (Backups.Checked read : new Verification(store).run(backups)) {
+        for (Backups.Checked read : verification.apply(backups)) {
             Backups.Checked checked =
                     new Backups.Checked(
                             read.backup(),
@@ -127,7 +134,7 @@ record BackupReader(VolumeStore store) {
             } else if (now.get().equals(checked.backup())) {
                 results.add(checked);
             } else {
-                results.addAll(verify(List.of(now.get())));
+                results.addAll(verify(List.of(now.get()), verification));
             }
         }
         StoredPacks.markUnreadable(store);

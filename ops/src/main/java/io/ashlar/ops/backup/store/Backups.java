@@ -32,6 +32,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -465,6 +467,33 @@ public final class Backups implements AutoCloseable {
                 .flatMap(volume ->
                         new BackupReader(store(volume.getKey())).verify(volume.getValue()).stream())
                 .toList();
+    }
+
+    /** Prepares the verification of a volume's backups in steps. */
+    public VolumeScan scan(String volume) {
+        return new VolumeScan(store(volume));
+    }
+
+    /**
+     * Returns a view of this open store for background work, whose retries end early.
+     *
+     * @param pace gets the size of each object or range that was read, and may delay the reader
+     */
+    public Backups paced(IntConsumer pace) {
+        InterceptedStore.Interceptor meter =
+                new InterceptedStore.Interceptor() {
+                    @Override
+                    public <T> T run(boolean changes, Supplier<T> request) {
+                        T answer = request.get();
+                        if (answer instanceof byte[] bytes) {
+                            pace.accept(bytes.length);
+                        }
+                        return answer;
+                    }
+                };
+        objects.shortenRetriesWhile(() -> true);
+        return new Backups(
+                new InterceptedStore(meter, () -> objects), key, compression, environment);
     }
 
     /**

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -43,7 +44,7 @@ final class LeafVersions {
     private final VolumeStore store;
     private final List<Backup> backups;
     private final int maxVersions;
-    private boolean stopped;
+    private OptionalInt stoppedBefore = OptionalInt.empty();
 
     LeafVersions(VolumeStore store, List<Backup> backups, int maxVersions) {
         this.store = store;
@@ -52,26 +53,39 @@ final class LeafVersions {
     }
 
     void visit(Predicate<BackupMap.Part> wanted, Visitor visitor) {
-        stopped = false;
-        int first = 0;
+        var _ = visitFrom(0, wanted, visitor);
+    }
+
+    /** Returns the number of the part at which to continue, if the visitor has stopped. */
+    OptionalInt visitFrom(int firstPart, Predicate<BackupMap.Part> wanted, Visitor visitor) {
+        stoppedBefore = OptionalInt.empty();
+        int first = firstPart;
         try (Ahead<Runnable> reading = store.ahead(IN_FLIGHT, this::runUnlessStopped)) {
-            while (first < Integer.MAX_VALUE && !stopped) {
+            while (first < Integer.MAX_VALUE && stoppedBefore.isEmpty()) {
                 TreeMap<Integer, Map<Place, BitSet>> parts = new TreeMap<>();
                 first = collect(first, wanted, parts, visitor);
-                while (!parts.isEmpty() && !stopped) {
+                while (!parts.isEmpty() && stoppedBefore.isEmpty()) {
+                    int part = parts.firstKey();
                     parts.pollFirstEntry()
                             .getValue()
                             .forEach((place, users) ->
                                     reading.add(() -> read(place, users, visitor)));
-                    reading.add(() -> () -> stopped = !visitor.endOfPart());
+                    reading.add(() -> () -> endPart(part, visitor));
                 }
             }
             reading.finish();
         }
+        return stoppedBefore;
+    }
+
+    private void endPart(int part, Visitor visitor) {
+        if (!visitor.endOfPart()) {
+            stoppedBefore = OptionalInt.of(part + 1);
+        }
     }
 
     private void runUnlessStopped(Runnable step) {
-        if (!stopped) {
+        if (stoppedBefore.isEmpty()) {
             step.run();
         }
     }

@@ -101,7 +101,8 @@ public record NamedStores(ClusterAccess cluster) {
                 store.location(),
                 store.keyId(),
                 sealed.orElse(""),
-                sealed.isPresent() ? "" : StoreLocation.absolute(kit), false);
+                sealed.isPresent() ? "" : StoreLocation.absolute(kit),
+                false);
     }
 
     private Optional<SealingKey> sealingKey() {

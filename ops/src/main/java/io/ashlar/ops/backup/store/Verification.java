@@ -8,8 +8,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,6 +34,7 @@ final class Verification {
 
     private final VolumeStore store;
     private final int maxVersions;
+    private final Set<String> damagedPacks = new TreeSet<>();
 
     Verification(VolumeStore store) {
         this(store, LeafVersions.MAX_VERSIONS);
@@ -46,17 +50,59 @@ final class Verification {
      * whole fails.
      */
     List<Backups.Checked> run(List<Backup> backups) {
-        return run(backups, _ -> true, _ -> true);
+        return run(backups, _ -> true, (_, _) -> true, new Findings(backups));
+    }
+
+    /**
+     * Reads the backups from a part on, except for the data in some packs. Its findings are in
+     * {@link #damagedPacks}.
+     *
+     * @param enough is asked after each part whether to stop
+     * @return the part at which to continue, if it has stopped
+     */
+    OptionalInt runFrom(
+            List<Backup> backups,
+            int firstPart,
+            Predicate<String> skipped,
+            BooleanSupplier enough) {
+        return read(
+                backups,
+                firstPart,
+                _ -> true,
+                (place, _) -> !skipped.test(place.pack()),
+                new Findings(backups),
+                enough);
+    }
+
+    /**
+     * Finds out which backups need something unreadable in the suspect packs. It reads nothing for
+     * a backup that is already known to be damaged.
+     */
+    List<Backups.Checked> runOn(List<Backup> backups, Predicate<String> suspect) {
+        Findings findings = new Findings(backups);
+        return run(
+                backups,
+                part -> suspect.test(part.place().pack()) || part.data().stream().anyMatch(suspect),
+                (place, users) -> suspect.test(place.pack()) && findings.hasIntact(users),
+                findings);
+    }
+
+    /** The packs in which this object has found damage so far. */
+    Set<String> damagedPacks() {
+        damagedPacks.addAll(store.unreadablePacks());
+        return damagedPacks;
     }
 
     /** Describes the damage of a backup, except in the leaves and chunks that another one uses. */
     List<String> runExceptShared(Backup backup, Backup other) {
         Set<Place> shared = leaves(backup);
         shared.retainAll(leaves(other));
+        List<Backup> both = List.of(backup, other);
         return run(
-                        List.of(backup, other),
+                        both,
                         part -> !shared.contains(part.place()),
-                        users -> !users.get(1))
+                        (_, users) -> !users.get(1),
+                        new Findings(both))
                 .getFirst()
                 .damage();
     }
@@ -68,26 +114,51 @@ final class Verification {
                 .collect(Collectors.toCollection(HashSet::new));
     }
 
-    /** {@code chunks} selects chunks by the indexes of the backups that use them. */
+    /**
+     * {@code chunks} selects chunks by their place and the indexes of the backups that use them.
+     */
     private List<Backups.Checked> run(
-            List<Backup> backups, Predicate<BackupMap.Part> parts, Predicate<BitSet> chunks) {
-        Findings findings = new Findings(backups.size());
-        try (PackReader reader = new PackReader(store)) {
-            new LeafVersions(store, backups, maxVersions)
-                    .visit(parts, new Parts(reader, chunks, findings));
-            reader.finish();
-        }
+            List<Backup> backups,
+            Predicate<BackupMap.Part> parts,
+            BiPredicate<Place, BitSet> chunks,
+            Findings findings) {
+        var _ = read(backups, 0, parts, chunks, findings, () -> false);
         return IntStream.range(0, backups.size())
                 .mapToObj(i -> new Backups.Checked(backups.get(i), findings.of(i)))
                 .toList();
+    }
+
+    private OptionalInt read(
+            List<Backup> backups,
+            int firstPart,
+            Predicate<BackupMap.Part> parts,
+            BiPredicate<Place, BitSet> chunks,
+            Findings findings,
+            BooleanSupplier enough) {
+        try (PackReader reader = new PackReader(store)) {
+            OptionalInt next =
+                    new LeafVersions(store, backups, maxVersions)
+                            .visitFrom(
+                                    firstPart, parts, new Parts(reader, chunks, findings, enough));
+            reader.finish();
+            damagedPacks.addAll(findings.packs);
+            return next;
+        }
     }
 
     private static final class Findings {
         private final List<Set<String>> named;
         private final BitSet truncated = new BitSet();
 
-        Findings(int backups) {
-            named = Stream.<Set<String>>generate(TreeSet::new).limit(backups).toList();
+        /** The packs that can be read, but contradict a map. */
+        private final Set<String> packs = new HashSet<>();
+
+        Findings(List<Backup> backups) {
+            named = Stream.<Set<String>>generate(TreeSet::new).limit(backups.size()).toList();
+        }
+
+        boolean hasIntact(BitSet backups) {
+            return backups.stream().anyMatch(backup -> named.get(backup).isEmpty());
         }
 
         void add(BitSet backups, String finding) {
@@ -115,11 +186,17 @@ final class Verification {
      */
     private static final class Parts implements LeafVersions.Visitor {
         private final PackReader reader;
-        private final Predicate<BitSet> wanted;
+        private final BiPredicate<Place, BitSet> wanted;
+        private final BooleanSupplier enough;
         private final Findings findings;
         private Map<Place, Use> chunks = new HashMap<>();
 
-        Parts(PackReader reader, Predicate<BitSet> wanted, Findings findings) {
+        Parts(
+                PackReader reader,
+                BiPredicate<Place, BitSet> wanted,
+                Findings findings,
+                BooleanSupplier enough) {
+            this.enough = enough;
             this.reader = reader;
             this.wanted = wanted;
             this.findings = findings;
@@ -141,10 +218,10 @@ final class Verification {
 
         @Override
         public boolean endOfPart() {
-            chunks.values().removeIf(use -> !wanted.test(use.backups));
+            chunks.entrySet().removeIf(use -> !wanted.test(use.getKey(), use.getValue().backups));
             reader.read(chunks.keySet(), new Chunks(chunks, findings));
             chunks = new HashMap<>();
-            return true;
+            return !enough.getAsBoolean();
         }
     }
 
@@ -154,10 +231,11 @@ final class Verification {
             Use use = Objects.requireNonNull(uses.get(place));
             return content.length >= use.blocks * Blocks.SIZE
                     ? () -> {}
-                    : () ->
-                            findings.add(
-                                    use.backups,
-                                    place.pack() + " has fewer blocks than its map says");
+                    : () -> {
+                        findings.packs.add(place.pack());
+                        findings.add(
+                                use.backups, place.pack() + " has fewer blocks than its map says");
+                    };
         }
 
         @Override

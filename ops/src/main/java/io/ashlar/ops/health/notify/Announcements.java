@@ -160,7 +160,8 @@ final class Announcements {
         remindedSince.keySet().retainAll(current);
         current.forEach(reminder -> remindedSince.putIfAbsent(reminder, now));
         return current.stream()
-                .filter(one -> now - remindedSince.getOrDefault(one, now) < REMINDER_GRACE.toNanos())
+                .filter(one ->
+                        now - remindedSince.getOrDefault(one, now) < REMINDER_GRACE.toNanos())
                 .map(Reminder::key)
                 .toList();
     }

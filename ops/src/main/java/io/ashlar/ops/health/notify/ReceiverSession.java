@@ -93,7 +93,9 @@ final class ReceiverSession {
                             due.began(),
                             due.ended(),
                             due.open(),
-                            due.announced().isEmpty() && situation.problems().stream().allMatch(Situation::isReminder)),
+                            due.announced().isEmpty()
+                                    && situation.problems().stream()
+                                            .allMatch(Situation::isReminder)),
                     new Delivery(due.announced(), "", row.testsRequested()),
                     now);
         } else if (delivery.undelivered()) {

@@ -212,7 +212,7 @@ record Situation(
     }
 
     static boolean isReminder(Problem problem) {
-        return severity(problem) == ProblemKind.Severity.REMINDER;
+        return severity(problem.kind()) == ProblemKind.Severity.REMINDER;
     }
 
     /** Returns the situation for one receiver, which is not told that it fails itself. */

@@ -36,6 +36,7 @@ class RelayedCommandsTest {
             StartDrill StartJob StartOperation StartRewrite SwitchBalancer UpdateOperation
             UpdateRewrite
             RenewToken ConfirmHostKey CreateHostKey RemoveHostKey RotateHostKey
+            ChangeVerification
             AddReceiver RecordDelivery RemoveReceiver TestReceiver
             AbandonSource ChangeSource ClaimSource CreateFromSource RemoveSource ReportSource
             """;

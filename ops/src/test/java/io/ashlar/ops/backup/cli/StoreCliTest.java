@@ -1,10 +1,10 @@
 package io.ashlar.ops.backup.cli;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.Period;
 import io.ashlar.common.config.SystemAuthorities;
@@ -41,6 +41,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /** Tests {@code ashlar store}, and how backup commands find a registered store. */
@@ -92,12 +93,14 @@ class StoreCliTest extends CommandRunner {
         fails(2, "The stores are main, second", "backup list");
     }
 
-    private boolean listsTheKit() {
-        return succeeds("-o json status").contains("kit-unconfirmed");
+    private boolean listsTheKit() throws IOException {
+        JsonNode status = json("-o json status");
+        assertEquals(0, status.get("problems").size(), "scripts wait for an empty list");
+        return status.get("reminders").findValuesAsString("kind").contains("kit-unconfirmed");
     }
 
     @Test
-    void eachNewKitIsListedUntilItIsKnownToExistElsewhere() {
+    void eachNewKitIsListedUntilItIsKnownToExistElsewhere() throws IOException {
         succeeds(add, "ashlar store confirm main");
         succeeds("store add --kit " + kit);
         assertTrue(listsTheKit(), "the cluster has written this file itself");

@@ -58,6 +58,13 @@ public final class SampleBackups {
         return backups;
     }
 
+    /** Makes a backup of a volume of this cluster. */
+    public static void addOf(Backups backups, ClusterId cluster, String volume, String name) {
+        ModelVolume model = new ModelVolume(cluster, 1);
+        model.name = volume;
+        backups.create(model.write(0, 0, 1).snapshot(Instant.now()), name, true, _ -> {});
+    }
+
     /** Stores one backup of the volume "db" for this cluster and owner. */
     public static void createOwned(Path store, ClusterId cluster, BackupOwner owner, String name) {
         ModelVolume.Snapshot snapshot =

@@ -51,28 +51,44 @@ class ClusterRemediesTest extends Remedies {
 
     /** The kinds whose remedy another test carries out, as {@code module/class#method}. */
     private static final Map<String, String> ELSEWHERE =
-            Map.of(
-                    ProblemKind.CERTIFICATE_EXPIRING.id(),
-                    "ops/cli/WarningsCliTest#aSharedAuthorityIsOneProblemUntilEachDaemonHasReloaded",
-                    ProblemKind.CERTIFICATE_EXPIRED.id(),
-                    "ops/cli/WarningsCliTest#anExpiredCertificateIsTheCauseOfAServerThatIsDown",
-                    ProblemKind.TOKEN_EXPIRING.id(),
-                    "ops/cli/WarningsCliTest#theAdviceReplacesAnExpiringTokenWithAnEqualOne",
-                    ProblemKind.NOT_REDUNDANT.id(),
-                    "ops/process/SetupIT#interruptedCommandsAreRepeatedAndTheClusterOutlivesItsFirstMachine",
-                    ProblemKind.DEVICE_FILLING.id(),
-                    "ops/cli/WarningsCliTest#freeingTheAdvisedSpaceEndsTheWarningOfAFillingDevice",
+            Map.ofEntries(
+                    Map.entry(
+                            ProblemKind.BACKUP_DAMAGED.id(),
+                            "ops/runner/VerificationsTest#aFlippedBitBecomesAProblemAndANotificationUntilTheBackupIsDeleted"),
+                    Map.entry(
+                            ProblemKind.VERIFICATION_OVERDUE.id(),
+                            "ops/runner/VerificationsTest#verificationThatFallsBehindIsAProblemUnlessItIsOff"),
+                    Map.entry(
+                            ProblemKind.CERTIFICATE_EXPIRING.id(),
+                            "ops/cli/WarningsCliTest#aSharedAuthorityIsOneProblemUntilEachDaemonHasReloaded"),
+                    Map.entry(
+                            ProblemKind.CERTIFICATE_EXPIRED.id(),
+                            "ops/cli/WarningsCliTest#anExpiredCertificateIsTheCauseOfAServerThatIsDown"),
+                    Map.entry(
+                            ProblemKind.TOKEN_EXPIRING.id(),
+                            "ops/cli/WarningsCliTest#theAdviceReplacesAnExpiringTokenWithAnEqualOne"),
+                    Map.entry(
+                            ProblemKind.NOT_REDUNDANT.id(),
+                            "ops/process/SetupIT#interruptedCommandsAreRepeatedAndTheClusterOutlivesItsFirstMachine"),
+                    Map.entry(
+                            ProblemKind.DEVICE_FILLING.id(),
+                            "ops/cli/WarningsCliTest#freeingTheAdvisedSpaceEndsTheWarningOfAFillingDevice"),
                     // Only the commands that change the metadata group print this kind.
-                    ProblemKind.PEERS.id(),
-                    "metadata/raft/StrengthTest#tellsWhatOneMoreLossWouldDo",
-                    ProblemKind.RECEIVER_FAILING.id(),
-                    "ops/health/cli/NotifyCliTest#aReceiverThatFailsIsRepairedAndTested",
-                    ProblemKind.NODE_LOST.id(),
-                    "ops/kubernetes/failover/NodeFailoverTest#aPodThatStaysOnALostNodeIsAProblemOfTheCluster",
-                    ProblemKind.SHARE_DOWN.id(),
-                    "ops/kubernetes/share/SharesTest#aServerThatIsNotReadyForAMinuteIsAProblemOfTheCluster",
-                    ProblemKind.NO_SPARE_CAPACITY.id(),
-                    "metadata/catalog/SpareCapacityTest#theAdvisedDeviceEndsTheWarning");
+                    Map.entry(
+                            ProblemKind.PEERS.id(),
+                            "metadata/raft/StrengthTest#tellsWhatOneMoreLossWouldDo"),
+                    Map.entry(
+                            ProblemKind.RECEIVER_FAILING.id(),
+                            "ops/health/cli/NotifyCliTest#aReceiverThatFailsIsRepairedAndTested"),
+                    Map.entry(
+                            ProblemKind.NODE_LOST.id(),
+                            "ops/kubernetes/failover/NodeFailoverTest#aPodThatStaysOnALostNodeIsAProblemOfTheCluster"),
+                    Map.entry(
+                            ProblemKind.SHARE_DOWN.id(),
+                            "ops/kubernetes/share/SharesTest#aServerThatIsNotReadyForAMinuteIsAProblemOfTheCluster"),
+                    Map.entry(
+                            ProblemKind.NO_SPARE_CAPACITY.id(),
+                            "metadata/catalog/SpareCapacityTest#theAdvisedDeviceEndsTheWarning"));
 
     @ParameterizedTest
     @ValueSource(strings = {"on", "off"})
