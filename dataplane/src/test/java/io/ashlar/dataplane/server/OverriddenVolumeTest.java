@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class OverriddenVolumeTest {
 
     private static final long POLL = TimeUnit.MILLISECONDS.toNanos(20);
-    private static final long PATIENCE = TimeUnit.SECONDS.toNanos(60);
+    private static final long TIMEOUT = TimeUnit.SECONDS.toNanos(60);
 
     @TempDir private static Path directory;
 
@@ -86,7 +86,7 @@ class OverriddenVolumeTest {
             try {
                 return cluster.connect("server-2", "v");
             } catch (IOException e) {
-                if (System.nanoTime() - began > PATIENCE) {
+                if (System.nanoTime() - began > TIMEOUT) {
                     throw e;
                 }
                 LockSupport.parkNanos(POLL);

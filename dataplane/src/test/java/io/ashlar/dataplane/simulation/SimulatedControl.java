@@ -158,7 +158,7 @@ final class SimulatedControl implements ControlPlane {
     }
 
     /** Answers exactly once; with an empty result after the timeout. */
-    private void ask(Query query, long patience, Consumer<Optional<Answer>> then) {
+    private void ask(Query query, long timeout, Consumer<Optional<Answer>> then) {
         AtomicBoolean answered = new AtomicBoolean();
         Consumer<Optional<Answer>> once =
                 answer -> {
@@ -167,6 +167,6 @@ final class SimulatedControl implements ControlPlane {
                     }
                 };
         world.metadata().ask(process, query, answer -> once.accept(Optional.of(answer)));
-        process.after(patience, () -> once.accept(Optional.empty()));
+        process.after(timeout, () -> once.accept(Optional.empty()));
     }
 }

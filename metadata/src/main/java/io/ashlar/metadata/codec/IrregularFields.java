@@ -36,6 +36,7 @@ final class IrregularFields {
             case "HostKeyStatus.changes" -> "HostKeyChanges";
             case "HostKeyStatus.unreadable" -> "UnreadableHostKeys";
             case "Request.request" -> "Id";
+            case "SnapshotRow.references" -> "Heirs";
             default ->
                     Reflection.capitalized(component.getName())
                             + (component.getType() == Duration.class ? "Millis" : "");

@@ -19,8 +19,8 @@ import java.util.Optional;
  *     was taken; empty until the snapshot is taken
  * @param origin the volume's parent snapshot, if the volume was a clone when this snapshot was
  *     requested; the parent supplies the blocks that the clone had not written
- * @param heirs the reference count: the number of clones, and snapshots of clones, that have this
- *     snapshot as their parent
+ * @param references the reference count: the number of clones, and snapshots of clones, that have
+ *     this snapshot as their parent
  * @param deleted whether the snapshot was deleted, and is kept only because it is still referenced
  * @param group the snapshot's group, if it was requested together with snapshots of other volumes
  * @param schedule the id of the schedule or job that created it and will delete it; 0 for a manual
@@ -35,7 +35,7 @@ public record SnapshotRow(
         long atMillis,
         List<ExtentCut> cuts,
         Optional<Origin> origin,
-        int heirs,
+        int references,
         boolean deleted,
         Optional<SnapshotGroup> group,
         long schedule,
@@ -119,8 +119,8 @@ public record SnapshotRow(
     }
 
     /** Returns a copy with this reference count. */
-    public SnapshotRow withHeirs(int count) {
-        return copy().with(SnapshotRow::heirs, count).build();
+    public SnapshotRow withReferences(int count) {
+        return copy().with(SnapshotRow::references, count).build();
     }
 
     /** Returns a copy with these publications. */

@@ -10,7 +10,7 @@ import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.ReceiptNumber;
 import io.ashlar.metadata.model.ServerVolume;
-import io.ashlar.metadata.model.SnapshotHeir;
+import io.ashlar.metadata.model.SnapshotClone;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.TokenKey;
 import io.ashlar.metadata.model.VolumeSchedule;
@@ -80,11 +80,12 @@ public record KeyFormat<K>(Comparator<K> order, Layout<K> layout) {
     static final KeyFormat<SnapshotKey> VOLUME_SNAPSHOT =
             natural(KeyFormat::writeSnapshot, KeyFormat::readSnapshot);
 
-    static final KeyFormat<SnapshotHeir> SNAPSHOT_CLONE =
+    static final KeyFormat<SnapshotClone> SNAPSHOT_CLONE =
             ordered(
-                    Comparator.comparing(SnapshotHeir::origin).thenComparing(SnapshotHeir::heir),
-                    (out, key) -> writeSnapshot(out, key.origin()).number(key.heir().value()),
-                    in -> new SnapshotHeir(readSnapshot(in), new VolumeId(in.number())));
+                    Comparator.comparing(SnapshotClone::parent)
+                            .thenComparing(SnapshotClone::volume),
+                    (out, key) -> writeSnapshot(out, key.parent()).number(key.volume().value()),
+                    in -> new SnapshotClone(readSnapshot(in), new VolumeId(in.number())));
 
     static final KeyFormat<HostSubsystem> HOST_SUBSYSTEM =
             natural(

@@ -41,7 +41,7 @@ import io.ashlar.metadata.model.SelectorRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerVolume;
 import io.ashlar.metadata.model.SettingsRow;
-import io.ashlar.metadata.model.SnapshotHeir;
+import io.ashlar.metadata.model.SnapshotClone;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotLabels;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -184,7 +184,7 @@ public final class Schema {
                     StorageFormat.ORIGINAL);
 
     /** The clones of each snapshot: an index over {@link #VOLUMES}. */
-    public static final TableSpec<SnapshotHeir, VolumeId> CLONES =
+    public static final TableSpec<SnapshotClone, VolumeId> CLONES =
             declare(
                     "heirs",
                     KeyFormat.SNAPSHOT_CLONE,

@@ -79,7 +79,7 @@ class ClonesTest extends CatalogFixture {
         assertEquals(db.extentBytes(), test.extentBytes());
         SnapshotRow monday = tables.snapshots().rows().getFirst();
         assertEquals(Optional.of(new Origin(db.id(), monday.id(), 1)), test.origin());
-        assertEquals(1, monday.heirs());
+        assertEquals(1, monday.references());
         assertEquals(test, cloned("db", "monday", "test"), "a repetition");
         assertEquals(2, tables.volumes().rows().size());
     }

@@ -66,7 +66,7 @@ final class ManySnapshotsTest {
                         .map(extent -> new ExtentCut(extent, 3, id * extent.value()))
                         .toList();
         return new SnapshotRow(new SnapshotId(id), ID, "hour-" + id, 16L << 40, 0, cuts)
-                .withHeirs(1);
+                .withReferences(1);
     }
 
     private static List<SnapshotRow> abridged() {

@@ -115,8 +115,8 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.ServerVolume;
 import io.ashlar.metadata.model.SettingsRow;
+import io.ashlar.metadata.model.SnapshotClone;
 import io.ashlar.metadata.model.SnapshotGroup;
-import io.ashlar.metadata.model.SnapshotHeir;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotLabels;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -228,7 +228,7 @@ public final class Samples {
             new SnapshotRow(SNAPSHOT, VOLUME, "monday", 1L << 40, AT, List.of(CUT));
     private static final Origin ORIGIN = new Origin(new VolumeId(77), new SnapshotId(78), 2);
     private static final SnapshotRow INHERITED_SNAPSHOT =
-            SNAPSHOT_ROW.withOrigin(Optional.of(ORIGIN)).withHeirs(3).asDeleted();
+            SNAPSHOT_ROW.withOrigin(Optional.of(ORIGIN)).withReferences(3).asDeleted();
     private static final SnapshotRow GROUPED_SNAPSHOT =
             SNAPSHOT_ROW.inGroup(new SnapshotGroup(SNAPSHOT, 2, SnapshotGroup.Stage.CUT, 9));
     private static final ScheduleRow SCHEDULE_ROW =
@@ -1930,7 +1930,7 @@ public final class Samples {
                 .put(new HostSubsystem("nqn.host", VOLUME, Optional.of(SNAPSHOT)), 5L);
         tables.unsettled().put(EXTENT, VOLUME);
         tables.table(Schema.CLONES)
-                .put(new SnapshotHeir(snapshot, new VolumeId(77)), new VolumeId(77));
+                .put(new SnapshotClone(snapshot, new VolumeId(77)), new VolumeId(77));
         tables.snapshots().put(snapshot, SNAPSHOT_ROW);
         tables.table(Schema.PLANNED).put(SNAPSHOT, VOLUME);
         tables.table(Schema.ENDED).put(5L, new EndedSnapshot(16_389, snapshot));

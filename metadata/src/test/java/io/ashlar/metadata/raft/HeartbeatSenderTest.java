@@ -42,9 +42,9 @@ final class HeartbeatSenderTest {
 
     @TempDir private Path directory;
 
-    private static HeartbeatSender to(Object address, Optional<TlsFiles> tls, Duration patience) {
+    private static HeartbeatSender to(Object address, Optional<TlsFiles> tls, Duration timeout) {
         HeartbeatSender heartbeats =
-                new HeartbeatSender(tls, patience, () -> false, Optional.empty());
+                new HeartbeatSender(tls, timeout, () -> false, Optional.empty());
         heartbeats.answeredBy(address.toString(), ByteString.EMPTY, BEAT);
         return heartbeats;
     }

@@ -67,7 +67,7 @@ public final class BulkClient implements AutoCloseable {
                         server,
                         export.name(),
                         contexts,
-                        export.patience());
+                        export.timeout());
             } catch (StorageException e) {
                 code = e.code();
                 failures.add(server + ": " + e.getMessage());

@@ -104,7 +104,7 @@ public final class BulkConnection implements AutoCloseable {
 
     /** Connects to an export at one server. Unlike a {@link BulkClient}, it never reconnects. */
     public static BulkConnection attach(NbdConnector connector, HostPort server, String export) {
-        return attach(connector, server, export, List.of(), BulkExport.PATIENCE);
+        return attach(connector, server, export, List.of(), BulkExport.TIMEOUT);
     }
 
     static BulkConnection attach(

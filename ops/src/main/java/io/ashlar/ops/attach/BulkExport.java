@@ -12,18 +12,18 @@ import java.util.Optional;
  * @param servers the servers that may serve it, in order of preference
  * @param confirm a check that runs after each connect, and throws if the NBD export name now refers
  *     to another volume or snapshot
- * @param patience the timeout after which a server that sends no replies counts as failed
+ * @param timeout the time after which a server that sends no replies counts as failed
  */
 public record BulkExport(
         List<HostPort> servers,
         String name,
         Optional<TlsFiles> tls,
         Runnable confirm,
-        Duration patience) {
+        Duration timeout) {
 
     /**
      * The default timeout. It exceeds the time for which a server delays a client's requests while
      * the volume is unreachable.
      */
-    public static final Duration PATIENCE = Duration.ofSeconds(30);
+    public static final Duration TIMEOUT = Duration.ofSeconds(30);
 }

@@ -44,7 +44,7 @@ public final class NbdImage implements SourceImage {
      * @throws StorageException {@code UNAVAILABLE} with the cause
      */
     public static NbdImage open(NbdAddress address) {
-        return new NbdImage(OutsideConnector.connect(address, BulkExport.PATIENCE));
+        return new NbdImage(OutsideConnector.connect(address, BulkExport.TIMEOUT));
     }
 
     @Override

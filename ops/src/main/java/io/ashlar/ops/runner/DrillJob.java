@@ -208,7 +208,7 @@ final class DrillJob extends Task<DrillRow, Command.EndDrill> {
                         view.volume().name(),
                         context.tls(),
                         calls::checkNotCancelled,
-                        BulkExport.PATIENCE);
+                        BulkExport.TIMEOUT);
         try {
             return DrillTarget.attach(export);
         } catch (StorageException e) {

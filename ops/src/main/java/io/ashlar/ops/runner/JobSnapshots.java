@@ -58,7 +58,7 @@ final class JobSnapshots {
                         view.volume().name() + "@" + row.name(),
                         tls,
                         () -> snapshot(read(volume)),
-                        BulkExport.PATIENCE);
+                        BulkExport.TIMEOUT);
         return new SnapshotSource(
                 view, AbridgedViews.complete(row, query -> calls.ask(query, Answer.class)), export);
     }

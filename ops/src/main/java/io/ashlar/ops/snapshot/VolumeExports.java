@@ -116,7 +116,7 @@ public record VolumeExports(ClusterAccess cluster) {
                     }
                 };
         return new BulkExport(
-                Addresses.of(view, servers), name, cluster.tls(), confirm, BulkExport.PATIENCE);
+                Addresses.of(view, servers), name, cluster.tls(), confirm, BulkExport.TIMEOUT);
     }
 
     public static SnapshotRow taken(VolumeView view, SnapshotName name) {

@@ -421,7 +421,7 @@ public final class Rebuild {
                                 0,
                                 cuts)
                         .withOrigin(origins.of(volume, id))
-                        .withHeirs(origins.references(id)));
+                        .withReferences(origins.references(id)));
     }
 
     private static List<MirrorId> ids(List<Long> mirrors) {

@@ -35,7 +35,7 @@ class NbdConnectorTest {
                         "db",
                         Optional.of(files),
                         () -> {},
-                        BulkExport.PATIENCE);
+                        BulkExport.TIMEOUT);
         try (BulkClient client = BulkClient.attach(export, List.of())) {
             client.write(0, data, 0, data.length);
             assertArrayEquals(data, client.read(0, data.length));

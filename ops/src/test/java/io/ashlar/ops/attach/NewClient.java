@@ -19,6 +19,6 @@ public final class NewClient {
                 export,
                 List.of(),
                 Dialect.SIMPLE,
-                BulkExport.PATIENCE);
+                BulkExport.TIMEOUT);
     }
 }

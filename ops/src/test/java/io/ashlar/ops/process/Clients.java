@@ -82,7 +82,7 @@ final class Clients {
     /** Attaches without TLS. */
     static BulkClient attach(List<HostPort> servers, String name) {
         return BulkClient.attach(
-                new BulkExport(servers, name, Optional.empty(), () -> {}, BulkExport.PATIENCE),
+                new BulkExport(servers, name, Optional.empty(), () -> {}, BulkExport.TIMEOUT),
                 List.of());
     }
 }

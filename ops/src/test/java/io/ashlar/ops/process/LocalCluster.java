@@ -569,7 +569,7 @@ final class LocalCluster implements AutoCloseable {
                 name,
                 hostTls(),
                 () -> {},
-                BulkExport.PATIENCE);
+                BulkExport.TIMEOUT);
     }
 
     private static void deleteAll(Path root) {

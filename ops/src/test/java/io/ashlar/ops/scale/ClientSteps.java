@@ -269,7 +269,7 @@ final class ClientSteps {
                         name,
                         Optional.empty(),
                         () -> {},
-                        BulkExport.PATIENCE),
+                        BulkExport.TIMEOUT),
                 List.of("base:allocation"));
     }
 

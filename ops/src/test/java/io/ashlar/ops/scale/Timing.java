@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 
 /** Timing and threading helpers for the benchmark steps. */
 final class Timing {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private Timing() {}
 
@@ -33,8 +33,8 @@ final class Timing {
     static void until(BooleanSupplier condition) {
         long began = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            if (since(began) > PATIENCE.toSeconds()) {
-                throw new IllegalStateException("not within " + PATIENCE);
+            if (since(began) > TIMEOUT.toSeconds()) {
+                throw new IllegalStateException("not within " + TIMEOUT);
             }
             pause(Duration.ofMillis(200));
         }

@@ -288,7 +288,7 @@ class RebuildTest {
         assertEquals(
                 List.of(Optional.empty(), origin, origin),
                 snapshots.stream().map(SnapshotRow::origin).toList());
-        assertEquals(3, snapshots.getFirst().heirs());
+        assertEquals(3, snapshots.getFirst().references());
     }
 
     @Test
@@ -303,7 +303,7 @@ class RebuildTest {
         assertEquals(
                 List.of(Optional.empty(), origin, Optional.empty()),
                 snapshots.stream().map(SnapshotRow::origin).toList());
-        assertEquals(1, snapshots.getFirst().heirs());
+        assertEquals(1, snapshots.getFirst().references());
     }
 
     @Test

@@ -34,7 +34,7 @@ final class CloneReferences {
     static void acquire(Tables tables, Optional<Origin> origin) {
         origin.ifPresent(from -> {
             SnapshotRow row = tables.snapshots().require(from.key());
-            tables.snapshots().put(row.key(), row.withHeirs(row.heirs() + 1));
+            tables.snapshots().put(row.key(), row.withReferences(row.references() + 1));
         });
     }
 
@@ -42,7 +42,7 @@ final class CloneReferences {
     static void release(Tables tables, Optional<Origin> origin) {
         origin.ifPresent(from -> {
             SnapshotRow row = tables.snapshots().require(from.key());
-            SnapshotRow now = row.withHeirs(row.heirs() - 1);
+            SnapshotRow now = row.withReferences(row.references() - 1);
             tables.snapshots().put(row.key(), now);
             if (now.deleted()) {
                 removeIfUnused(tables, now);
@@ -75,7 +75,7 @@ final class CloneReferences {
     }
 
     private static void removeIfUnused(Tables tables, SnapshotRow row) {
-        if (row.heirs() > 0) {
+        if (row.references() > 0) {
             return;
         }
         SnapshotChanges.end(tables, row);

@@ -13,7 +13,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.ServerVolume;
-import io.ashlar.metadata.model.SnapshotHeir;
+import io.ashlar.metadata.model.SnapshotClone;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.Tally;
@@ -143,7 +143,7 @@ public final class Indexes {
      * leads to them, so this visits the clones of all snapshots that have an origin.
      */
     private void settleDescendants(VolumeId volume) {
-        if (Views.snapshots(tables, volume).stream().anyMatch(row -> row.heirs() > 0)) {
+        if (Views.snapshots(tables, volume).stream().anyMatch(row -> row.references() > 0)) {
             Views.findSnapshots(tables, row -> row.deleted() && row.origin().isPresent())
                     .forEach(row -> settleClones(row.key(), row.key()));
         }
@@ -199,8 +199,8 @@ public final class Indexes {
         return row.lease().holder().map(holder -> new ServerVolume(holder.server(), row.id()));
     }
 
-    private static Optional<SnapshotHeir> cloneKey(VolumeRow row) {
-        return row.parent().map(origin -> new SnapshotHeir(origin.key(), row.id()));
+    private static Optional<SnapshotClone> cloneKey(VolumeRow row) {
+        return row.parent().map(origin -> new SnapshotClone(origin.key(), row.id()));
     }
 
     /** Updates the count of the volumes that are not deleted. */
@@ -301,8 +301,8 @@ public final class Indexes {
     private boolean hasClones(VolumeId volume) {
         return !tables.table(Schema.CLONES)
                 .page(
-                        SnapshotHeir.first(SnapshotKey.first(volume)),
-                        SnapshotHeir.last(SnapshotKey.last(volume)),
+                        SnapshotClone.first(SnapshotKey.first(volume)),
+                        SnapshotClone.last(SnapshotKey.last(volume)),
                         1)
                 .isEmpty();
     }
@@ -311,7 +311,7 @@ public final class Indexes {
     private void settleClones(SnapshotKey first, SnapshotKey last) {
         for (VolumeId clone :
                 tables.table(Schema.CLONES)
-                        .rows(SnapshotHeir.first(first), SnapshotHeir.last(last))) {
+                        .rows(SnapshotClone.first(first), SnapshotClone.last(last))) {
             settleFirst(tables.volumes().require(clone));
         }
     }

@@ -105,7 +105,7 @@ final class Parents {
         List<VolumeId> clones = new ArrayList<>();
         tables.table(Schema.CLONES)
                 .scan((key, clone) -> {
-                    if (parent.test(key.origin())) {
+                    if (parent.test(key.parent())) {
                         clones.add(clone);
                     }
                 });

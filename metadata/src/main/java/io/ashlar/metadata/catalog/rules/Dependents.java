@@ -1,7 +1,7 @@
 package io.ashlar.metadata.catalog.rules;
 
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.model.SnapshotHeir;
+import io.ashlar.metadata.model.SnapshotClone;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -36,9 +36,9 @@ public record Dependents(List<VolumeRow> clones, List<SnapshotRow> snapshots) {
             }
             List<VolumeId> direct =
                     tables.table(Schema.CLONES)
-                            .rows(SnapshotHeir.first(row.key()), SnapshotHeir.last(row.key()));
+                            .rows(SnapshotClone.first(row.key()), SnapshotClone.last(row.key()));
             direct.forEach(id -> clones.add(tables.volumes().require(id)));
-            if (row.heirs() > direct.size()) {
+            if (row.references() > direct.size()) {
                 // The other references are from snapshots of clones, to which no index leads.
                 if (byParent.isEmpty()) {
                     byParent =

@@ -102,7 +102,9 @@ public final class FlattenRule {
                         : Math.max(0, snapshots.size() - RELEASE_ABOVE);
         return snapshots.stream()
                 .filter(SnapshotRow::deleted)
-                .sorted(Comparator.comparingInt(SnapshotRow::heirs).thenComparing(SnapshotRow::key))
+                .sorted(
+                        Comparator.comparingInt(SnapshotRow::references)
+                                .thenComparing(SnapshotRow::key))
                 .limit(count)
                 .map(SnapshotRow::key)
                 .collect(Collectors.toSet());
@@ -115,7 +117,7 @@ public final class FlattenRule {
     private static boolean sharesNothing(VolumeRow volume, List<SnapshotRow> snapshots) {
         return volume.deleted()
                 && snapshots.size() == 1
-                && snapshots.getFirst().heirs() == 1
+                && snapshots.getFirst().references() == 1
                 && snapshots.getFirst().origin().isEmpty();
     }
 }

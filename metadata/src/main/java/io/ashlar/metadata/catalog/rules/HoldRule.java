@@ -161,7 +161,7 @@ public final class HoldRule {
                     .forEach(row ->
                             holds.add(new Hold(name, Hold.Kind.PUBLICATION, "", row.node(), true)));
         }
-        if (snapshot.heirs() > 0) {
+        if (snapshot.references() > 0) {
             holds.add(new Hold(name, Hold.Kind.CLONE, "", "its clones", true));
         }
         return holds;

@@ -55,7 +55,7 @@ public final class ProjectedDeletion {
 
     private void removeIfUnused(SnapshotRow row) {
         if ((row.deleted() || deletedSnapshots.contains(row.key()))
-                && row.heirs() <= released.getOrDefault(row.key(), 0)
+                && row.references() <= released.getOrDefault(row.key(), 0)
                 && removed.add(row.key())) {
             affected.computeIfAbsent(row.volume(), accounts::volume);
             row.origin().ifPresent(this::release);

@@ -159,7 +159,7 @@ public final class StorageQuotaRule {
                         .filter(row -> row.schedule() == schedule && !row.deleted())
                         .toList();
         return own.size() == count
-                ? own.stream().findFirst().filter(row -> row.heirs() == 0)
+                ? own.stream().findFirst().filter(row -> row.references() == 0)
                 : Optional.empty();
     }
 

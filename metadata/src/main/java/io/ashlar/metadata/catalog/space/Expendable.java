@@ -38,7 +38,7 @@ sealed interface Expendable {
             return Stream.concat(
                             origin.stream(),
                             snapshots.stream()
-                                    .filter(each -> each.heirs() == 0)
+                                    .filter(each -> each.references() == 0)
                                     .flatMap(each -> each.origin().stream()))
                     .toList();
         }

@@ -96,7 +96,7 @@ final class Selection {
 
     /** A deleted snapshot keeps its data until its last clone is gone. */
     private boolean stays(SnapshotRow row) {
-        return row.heirs() > released.getOrDefault(row.key(), 0)
+        return row.references() > released.getOrDefault(row.key(), 0)
                 || !(row.deleted() || snapshots.contains(row.key()));
     }
 

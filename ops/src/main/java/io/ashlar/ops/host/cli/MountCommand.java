@@ -72,7 +72,7 @@ public final class MountCommand implements Runnable {
                         volume,
                         session.tls(),
                         () -> {},
-                        BulkExport.PATIENCE);
+                        BulkExport.TIMEOUT);
         session.print(
                 MOUNTS.add(
                         export,

@@ -161,7 +161,7 @@ public final class Node {
                         export,
                         cluster.tls(),
                         () -> {},
-                        BulkExport.PATIENCE));
+                        BulkExport.TIMEOUT));
     }
 
     /** The kubelet does not unstage a volume whose staging has failed, so its device would stay. */
