@@ -61,8 +61,8 @@ class Rotation:
         return HEADER + "".join(line + "\n" for line in lines)
 
     def is_mandatory(self, part: str) -> bool:
-        """Tells whether CI runs the part even if it is short of time."""
-        return part in list(self.due)[:1] or (part in self.latest and not self.latest[part].passed)
+        """A part that has failed runs even if CI is short of time, or its fault would pass."""
+        return part in self.latest and not self.latest[part].passed
 
     def seconds(self, part: str) -> int:
         result = self.latest.get(part)
@@ -82,7 +82,22 @@ class Rotation:
 
     def choose(self, parts: list[Part], formats: str, new_seed: Callable[[], int],
                changed: Callable[[str, tuple[str, ...]], bool]) -> None:
-        """Makes all failed parts due, and then others until the budget is used.
+        """Makes all failed parts due, and then others until the budget is used."""
+        self.latest = {part.name: self.latest[part.name] for part in parts
+                       if part.name in self.latest}
+        due = {name: result.seed for name, result in self.latest.items() if not result.passed}
+        waiting = self.waiting(parts, formats, changed)
+        # The first part is due whatever its length, so that a long one cannot stop the rotation.
+        required = waiting[:1] + [part for part in waiting if part.stage == STAGE_OF_EVERY_RUN][:1]
+        for part in dict.fromkeys(required + waiting):
+            if part not in required and sum(map(self.seconds, [*due, part.name])) > BUDGET_SECONDS:
+                break
+            due[part.name] = self.due[part.name] if part.name in self.due else new_seed()
+        self.due = due
+
+    def waiting(self, parts: list[Part], formats: str,
+                changed: Callable[[str, tuple[str, ...]], bool]) -> list[Part]:
+        """Returns the parts that can become due, in the order of their turns.
 
         'changed' tells whether any of the paths has changed since a commit.
         """
@@ -91,17 +106,7 @@ class Rotation:
             return not result or result.passed and (
                 not part.paths or changed(result.commit, part.paths))
 
-        self.latest = {part.name: self.latest[part.name] for part in parts
-                       if part.name in self.latest}
-        due = {name: result.seed for name, result in self.latest.items() if not result.passed}
-        waiting = self._by_priority([part for part in parts if can_be_due(part)], formats)
-        # The first part is due whatever its length, so that a long one cannot stop the rotation.
-        required = waiting[:1] + [part for part in waiting if part.stage == STAGE_OF_EVERY_RUN][:1]
-        for part in dict.fromkeys(required + waiting):
-            if part not in required and sum(map(self.seconds, [*due, part.name])) > BUDGET_SECONDS:
-                break
-            due[part.name] = self.due[part.name] if part.name in self.due else new_seed()
-        self.due = due
+        return self._by_priority([part for part in parts if can_be_due(part)], formats)
 
     def _by_priority(self, parts: list[Part], formats: str) -> list[Part]:
         """Among parts that have never run, the stages take turns."""

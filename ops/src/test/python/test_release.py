@@ -24,9 +24,13 @@ class ScriptTest(unittest.TestCase):
         self.rotation = self.root / ".ci/rotation"
         self.rotation.write_text("")
         (self.root / ".ci/parts").write_text("a: any\n  one test ! -e bug; true\n  more*5 true\n")
-        subprocess.run("git init -q && .ci/release --next && git add .ci/rotation && git"
-                       " -c user.name=test -c user.email=test@localhost -c commit.gpgsign=false"
-                       " commit -qm test", shell=True, cwd=self.root, check=True)
+        subprocess.run("git init -q && .ci/release --next", shell=True, cwd=self.root, check=True)
+        self.commit()
+
+    def commit(self) -> None:
+        subprocess.run("git add .ci/rotation && git -c user.name=test -c user.email=test@localhost"
+                       " -c commit.gpgsign=false commit -qm test",
+                       shell=True, cwd=self.root, check=True)
 
     def release(self, code: int, *arguments: str, log: str = "") -> str:
         done = subprocess.run([self.root / ".ci/release", "--prepared", *arguments], input=log,
@@ -49,13 +53,22 @@ class ScriptTest(unittest.TestCase):
 
     def test_parts_without_time_stay_due(self) -> None:
         before = self.due()
-        del before["a/one"]
         log = self.release(0, "--due", "--within=0")
         self.assertEqual(list(before), re.findall(r"still due: (\S+)", log))
         self.release(0, "--next", "-", log=log)
         self.assertLessEqual(before.items(), self.due().items())
 
+    def test_a_short_part_runs_in_place_of_those_without_time(self) -> None:
+        self.release(0, "--next", "-", log=str(Result(True, "a/more-5", 10, "0Z", 1, "c", "f")))
+        self.assertNotIn("a/more-5", self.due())
+        for arguments, ran in (["--within=100"], ["a/more-5"]), ([], list(self.due())):
+            log = self.release(0, "--due", *arguments)
+            self.assertEqual(ran, re.findall(r"^passed (\S+)", log, re.M))
+
     def test_a_passed_commit_advances_only_by_the_part_that_must_have_run(self) -> None:
+        failure = Result(False, "a/one", 1, "0Z", 1, "c", "f")
+        self.release(0, "--next", "-", log=str(failure))
+        self.commit()
         for _ in range(2):
             self.release(0, "--next", "--passed=HEAD")
             self.assertEqual(["a/more-1", "a/more-2", "a/more-3"], list(self.due()))
