@@ -529,6 +529,10 @@ final class LocalCluster implements AutoCloseable {
     @Override
     public void close() {
         metadata.close();
+        // An orderly stop takes seconds, and saves only what is deleted next.
+        for (JsonNode pid : env().get("pids")) {
+            ProcessHandle.of(pid.asLong()).ifPresent(ProcessHandle::destroyForcibly);
+        }
         stop();
         try (Stream<Path> homes = Files.list(directory)) {
             homes.filter(Files::isDirectory)
