@@ -123,4 +123,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>long</id>
+      <properties>
+        <!-- These tests spend much of their time waiting for timeouts and heartbeats. -->
+        <test.processes>4</test.processes>
+      </properties>
+    </profile>
+  </profiles>
 </project>

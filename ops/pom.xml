@@ -290,6 +290,9 @@
                 <id>default</id>
                 <configuration>
                   <excludedGroups>exclusive,${test.omitted.tag}</excludedGroups>
+                  <!-- These JVMs run for many minutes, and also make the backups of the short forms.
+                       Without the optimizing compiler, AES-GCM handles about 10 MB/s. -->
+                  <argLine>${test.jvm.flags} -XX:TieredStopAtLevel=4 -XX:ReservedCodeCacheSize=240m ${ashlar.jvm.flags}</argLine>
                 </configuration>
               </execution>
               <execution>
