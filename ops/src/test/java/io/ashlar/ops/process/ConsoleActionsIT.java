@@ -294,14 +294,10 @@ class ConsoleActionsIT {
     }
 
     private void checkCommands(String selector) {
-        browser.text(selector)
-                .lines()
-                .forEach(line ->
-                        CommandRunner.commands()
-                                .parseArgs(
-                                        line.substring("ashlar ".length())
-                                                .replace("'", "")
-                                                .split(" ", -1)));
+        for (String line : browser.text(selector).lines().toList()) {
+            String[] words = line.substring("ashlar ".length()).replace("'", "").split(" ", -1);
+            CommandRunner.commands(words).parseArgs(words);
+        }
     }
 
     private void submit() {
