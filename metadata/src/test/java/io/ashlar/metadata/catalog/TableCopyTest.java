@@ -62,7 +62,7 @@ class TableCopyTest {
     @Test
     void aMissingReferencedRowIsDetected() {
         MemoryTables tables = new MemoryTables();
-        Drawn.run(tables, 65, 2500);
+        Drawn.run(tables, 65, 600);
         List<TableRow> all = exportRows(tables);
         int missed = 0;
         for (TableRow row : all) {

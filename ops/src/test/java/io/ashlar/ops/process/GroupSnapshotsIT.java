@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("exclusive") // a group snapshot fails if it holds writes back for 500 ms
 class GroupSnapshotsIT {
 
-    private static final int SNAPSHOTS = 40;
+    private static final int SNAPSHOTS = TestForm.choose(16, 40);
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int BLOCK = 4096;
 

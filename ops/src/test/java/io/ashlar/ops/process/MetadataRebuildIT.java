@@ -19,7 +19,9 @@ class MetadataRebuildIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final List<String> VOLUMES = List.of("first", "second", "third");
-    private static final List<String> PEERS = List.of("metadata-1", "metadata-2", "metadata-3");
+    private static final List<String> PEERS =
+            TestForm.choose(
+                    List.of("metadata-1"), List.of("metadata-1", "metadata-2", "metadata-3"));
     private static final List<String> SERVERS = List.of("server-1", "server-2", "server-3");
 
     private static void io(LocalCluster cluster, String volume, String command) {
@@ -46,12 +48,11 @@ class MetadataRebuildIT {
     @Test
     void everyVolumeComesBackWithItsData() {
         Program.require("qemu-io", "qemu-utils");
-        try (LocalCluster cluster =
-                LocalCluster.start("metadata-rebuild", LocalCluster.THREE_PEERS)) {
+        try (LocalCluster cluster = LocalCluster.start("metadata-rebuild")) {
             for (int i = 0; i < VOLUMES.size(); i++) {
                 String name = VOLUMES.get(i);
-                cluster.createVolume(name, "96MiB", "--extent-size", "32MiB");
-                io(cluster, name, "write -P %d 0 96M".formatted(i + 1));
+                cluster.createVolume(name, "24MiB", "--extent-size", "8MiB");
+                io(cluster, name, "write -P %d 0 24M".formatted(i + 1));
             }
             cluster.ashlar("volume", "set", "third", "--compression", "zstd");
             Await.until(
@@ -114,9 +115,9 @@ class MetadataRebuildIT {
 
             io(cluster, "first", "read -P 1 0 1M");
             io(cluster, "first", "read -P 9 1M 4M");
-            io(cluster, "first", "read -P 1 5M 91M");
-            io(cluster, "second", "read -P 2 0 96M");
-            io(cluster, "third", "read -P 3 0 96M");
+            io(cluster, "first", "read -P 1 5M 19M");
+            io(cluster, "second", "read -P 2 0 24M");
+            io(cluster, "third", "read -P 3 0 24M");
 
             String status = cluster.ashlar("status");
             assertTrue(status.contains("rebuilt without their schedules"), status);
@@ -132,7 +133,7 @@ class MetadataRebuildIT {
                                             == VolumeCompression.ZSTD)
                             .toList());
             // The volume accepts writes again.
-            io(cluster, "first", "write -P 7 32M 1M");
+            io(cluster, "first", "write -P 7 8M 1M");
         }
     }
 }

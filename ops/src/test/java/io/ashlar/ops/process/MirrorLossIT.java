@@ -18,8 +18,8 @@ class MirrorLossIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final long MIB = 1L << 20;
-    private static final int FILES_MIB = 160;
-    private static final int IMAGE_MIB = 256;
+    private static final int FILES_MIB = TestForm.choose(80, 160);
+    private static final int IMAGE_MIB = TestForm.choose(128, 256);
     private static final int CHANGED_MIB = 8;
 
     @AutoClose
