@@ -33,6 +33,11 @@ impaired() { # SCENARIO...
 }
 
 guests() { # ARGUMENT...
+  # The guests' kernel and programs are unpacked, not installed.
+  ops/guest-test --fetch || {
+    apt-get update -q
+    ops/guest-test --fetch
+  }
   train_if_outdated
   ops/guest-test "$@" --out "$OUT"
 }

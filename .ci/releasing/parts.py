@@ -8,7 +8,7 @@ from typing import NamedTuple
 FILE = pathlib.Path(".ci/parts")
 SCENARIO_LISTS = {"faults": ["ops/faults"], "guests": ["ops/guest-test"],
                   "kubernetes": ["ops/testing/run", "kubernetes"]}
-HAS_FULL_FORM = r'Tag\("full"\)|TestForm|LocalCluster\.start|OnSharedCluster|FilledCluster'
+HAS_FULL_FORM = r'Tag\("full"\)|TestForm|@Seeds|LocalCluster\.start|OnSharedCluster|FilledCluster'
 
 
 class Part(NamedTuple):

@@ -16,6 +16,7 @@ UNMEASURED_SECONDS = 5 * 60
 MAX_SECONDS = 8 * 60
 UPGRADE_STAGE = "upgrade-tests"
 STAGE_OF_EVERY_RUN = "mixed"
+SMOKE_TEST = "/smoke"
 HEADER = """\
 # The parts of the release suite that CI runs next, and the latest result of each part.
 # `.ci/release --next` writes this file.
@@ -110,8 +111,9 @@ class Rotation:
 
     def _by_priority(self, parts: list[Part], formats: str) -> list[Part]:
         """Among parts that have never run, the stages take turns."""
-        def priority(part: Part) -> tuple[bool, str, int]:
+        def priority(part: Part) -> tuple[bool, bool, str, int]:
             return (not self.needs_upgrade_test(part, formats),
+                    not part.name.endswith(SMOKE_TEST),
                     self.latest[part.name].time if part.name in self.latest else "",
                     [each for each in parts if each.stage == part.stage].index(part))
 

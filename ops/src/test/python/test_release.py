@@ -125,6 +125,11 @@ class RotationTest(unittest.TestCase):
         self.assertNotIn("cinder/tempest", self.choose(changed="ops/proxmox"))
         self.assertEqual("cinder/tempest", self.choose(changed="ops/cinder")[0])
 
+    def test_a_smoke_test_does_not_wait_for_its_turn(self) -> None:
+        for part in [*(part.name for part in SUITE), "kubernetes-tests/smoke"]:
+            self.finish(part)
+        self.assertEqual("kubernetes-tests/smoke", self.choose(changed="ops/image")[0])
+
     def test_each_path_of_a_stage_exists(self) -> None:
         for path in {path for part in SUITE for path in part.paths}:
             self.assertTrue(subprocess.check_output(["git", "ls-files", path], cwd=CI.parent), path)

@@ -12,9 +12,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.ArgumentsSource;
 import org.junit.jupiter.params.support.ParameterDeclarations;
 
-/**
- * The seeds of a slow randomized test. All run where {@code CI} is set, and the first elsewhere.
- */
+/** The seeds of a slow randomized test. Only the first runs without {@code -Dashlar.full=true}. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 @ArgumentsSource(Seeds.Provider.class)
@@ -27,7 +25,7 @@ public @interface Seeds {
         protected Stream<Arguments> provideArguments(
                 ParameterDeclarations parameters, ExtensionContext context, Seeds seeds) {
             return Arrays.stream(seeds.value())
-                    .limit(System.getenv("CI") == null ? 1 : Long.MAX_VALUE)
+                    .limit(Boolean.getBoolean("ashlar.full") ? Long.MAX_VALUE : 1)
                     .mapToObj(Arguments::of);
         }
     }

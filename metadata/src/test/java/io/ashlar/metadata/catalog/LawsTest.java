@@ -9,6 +9,7 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.Seeds;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.catalog.apply.Applier;
@@ -47,7 +48,6 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks invariants of the catalog over thousands of random commands per seed. */
 @Tag("long")
@@ -56,7 +56,7 @@ class LawsTest {
     private static final int COMMANDS = 2500;
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5})
+    @Seeds({1, 2, 3, 4, 5})
     void theTablesAreTheReplayOfTheEvents(long seed) {
         MemoryTables tables = new MemoryTables();
         List<Event> log = Drawn.run(tables, seed, COMMANDS);
@@ -68,7 +68,7 @@ class LawsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {41, 42, 43})
+    @Seeds({41, 42, 43})
     void theIndexesSayWhatAllRowsSay(long seed) {
         MemoryTables tables = new MemoryTables();
         MemoryTables replayed = new MemoryTables();
@@ -108,7 +108,7 @@ class LawsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {11, 12, 13})
+    @Seeds({11, 12, 13})
     void everyRowIsConsistentAfterEveryEvent(long seed) {
         MemoryTables tables = new MemoryTables();
         Map<VolumeId, Long> epochs = new HashMap<>();
@@ -257,7 +257,7 @@ class LawsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {21, 22, 23})
+    @Seeds({21, 22, 23})
     void aStaleEpochOrSetVersionNeverApplies(long seed) {
         MemoryTables tables = new MemoryTables();
         Drawn drawn = new Drawn(tables, seed);
@@ -294,7 +294,7 @@ class LawsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {51, 52, 53, 54})
+    @Seeds({51, 52, 53, 54})
     void whatIsPlannedAtOnceAppliesInTurn(long seed) {
         MemoryTables tables = new MemoryTables();
         MemoryTables replayed = new MemoryTables();
@@ -334,7 +334,7 @@ class LawsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {31, 32, 33})
+    @Seeds({31, 32, 33})
     void aDelayedEventIsRefusedOrKeepsTheTablesConsistent(long seed) {
         MemoryTables tables = new MemoryTables();
         Drawn drawn = new Drawn(tables, seed);
@@ -359,7 +359,7 @@ class LawsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {61, 62})
+    @Seeds({61, 62})
     void aNoticeTellsEachServerWhatItWouldLearnByAsking(long seed) {
         MemoryTables tables = new MemoryTables();
         Agenda before =

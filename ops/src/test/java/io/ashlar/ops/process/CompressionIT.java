@@ -20,6 +20,7 @@ import tools.jackson.databind.JsonNode;
  * random bytes.
  */
 @Tag("long")
+@Tag("full")
 class CompressionIT {
     private static final int MIB = 1 << 20;
     private static final int DEVICE_MIB = 160;

@@ -95,6 +95,7 @@ class ConsoleIT {
 
     @Test
     @ExtendWith(OnSharedCluster.Plain.class)
+    @Tag("full")
     void behindTheApiThePageShowsTheClusterOnlyWithAValidToken(LocalCluster cluster) {
         String markup = "<img src=x onerror=alert(1)>";
         try (Program api = cluster.daemon("api", "--listen", "127.0.0.1:0");
@@ -154,6 +155,7 @@ class ConsoleIT {
     }
 
     @Test
+    @Tag("full")
     void tenThousandVolumesLoadSoonAndNamesStayText() {
         String hostile = "a.b-_" + "c".repeat(100);
         try (Browser browser = Browser.start(1280, 900);

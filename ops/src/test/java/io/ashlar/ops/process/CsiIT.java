@@ -119,6 +119,7 @@ class CsiIT {
     }
 
     @Test
+    @Tag("full")
     void trimmingFreesTheBlocksOfDeletedFiles(LocalCluster cluster, @TempDir Path scratch)
             throws Exception {
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a", "--trim-every=1s")) {
@@ -156,6 +157,7 @@ class CsiIT {
 
     /** A clone has the file system UUID of its source. One node must be able to mount both. */
     @Test
+    @Tag("full")
     void aCopyIsMountedBesideItsSourceAndFillsItsVolume(LocalCluster cluster, @TempDir Path scratch)
             throws Exception {
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {
@@ -185,6 +187,7 @@ class CsiIT {
 
     /** Another process keeps the mount in its own mount namespace, as monitoring agents do. */
     @Test
+    @Tag("full")
     void whatAPodWroteIsThereThoughAnotherHoldsItsMount(LocalCluster cluster, @TempDir Path scratch)
             throws Exception {
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {
@@ -209,6 +212,7 @@ class CsiIT {
 
     /** A file system that is mounted without replaying its journal can show incomplete files. */
     @Test
+    @Tag("full")
     void readersGetAFileSystemThatIsWhole(LocalCluster cluster, @TempDir Path scratch)
             throws Exception {
         VolumeCapability reading = CsiRequests.mounted(Mode.MULTI_NODE_READER_ONLY, "ext4");
@@ -261,6 +265,7 @@ class CsiIT {
      * Simulates a controller that crashed after growing the volume, before notifying its clients.
      */
     @Test
+    @Tag("full")
     void growthIsHeardOfWhenItIsAskedForAgain(LocalCluster cluster, @TempDir Path scratch)
             throws Exception {
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {
@@ -294,6 +299,7 @@ class CsiIT {
 
     /** Simulates a staging call that failed after mounting, before it grew the file system. */
     @Test
+    @Tag("full")
     void aRepeatedStagingGrowsTheFileSystem(LocalCluster cluster, @TempDir Path scratch)
             throws Exception {
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {
@@ -322,6 +328,7 @@ class CsiIT {
     }
 
     @Test
+    @Tag("full")
     void aWritableRawVolumeIsPublishedReadOnly(LocalCluster cluster, @TempDir Path scratch) {
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {
             String volume = create(driver, "pvc-11", 16 * MIB, BLOCK);
@@ -355,6 +362,7 @@ class CsiIT {
 
     /** The new volume gets the same export name as the one whose device is still attached. */
     @Test
+    @Tag("full")
     void aVolumeThatIsCreatedAgainGetsANewDevice(LocalCluster cluster, @TempDir Path scratch) {
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {
             String volume = create(driver, "pvc-13", 16 * MIB, BLOCK);
@@ -408,6 +416,7 @@ class CsiIT {
 
     /** A kubelet that restarts stages its volumes again, and does not unstage them first. */
     @Test
+    @Tag("full")
     void aFencedNodeStagesAVolumeThatIsPublishedAgain(LocalCluster cluster, @TempDir Path scratch)
             throws Exception {
         try (CsiDriver first = CsiDriver.start(cluster, scratch, "node-a")) {

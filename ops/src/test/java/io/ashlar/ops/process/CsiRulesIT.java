@@ -449,6 +449,7 @@ class CsiRulesIT {
 
     /** Interrupted calls leave temporary snapshots behind that no caller knows about. */
     @Test
+    @Tag("full")
     void whatCopyingLeftBehindKeepsNoVolume(LocalCluster cluster, @TempDir Path scratch) {
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {
             made(
@@ -532,6 +533,7 @@ class CsiRulesIT {
 
     /** Each server of the test cluster is in its own zone, which has the server's name. */
     @Test
+    @Tag("full")
     void topologyKeepsPodsWhereServersAre(LocalCluster cluster, @TempDir Path scratch) {
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "server-2", "--topology")) {
             assertEquals(
@@ -833,6 +835,7 @@ class CsiRulesIT {
     }
 
     @Test
+    @Tag("full")
     void aBackupFromTheChangedBlocksIsExactAlsoAfterTheVolumeIsDeleted(LocalCluster cluster) {
         EmbeddedController controller = new EmbeddedController(cluster);
         Program.require("qemu-io", "qemu-utils");
@@ -993,6 +996,7 @@ class CsiRulesIT {
     }
 
     @Test
+    @Tag("full")
     void aCloneSharesBlocksAndLeavesNoSnapshotHoweverItEnds(LocalCluster cluster) {
         EmbeddedController controller = new EmbeddedController(cluster);
         create(controller, "source", 16 * MIB);
@@ -1046,6 +1050,7 @@ class CsiRulesIT {
     }
 
     @Test
+    @Tag("full")
     void anAttributesClassChangesAnAttachedVolume(LocalCluster cluster) {
         EmbeddedController controller = new EmbeddedController(cluster);
         create(controller, "one", 16 * MIB);
@@ -1082,6 +1087,7 @@ class CsiRulesIT {
     }
 
     @Test
+    @Tag("full")
     void aDriverStartsDespiteBadInputNamesItAndRecovers(LocalCluster cluster, @TempDir Path scratch)
             throws IOException {
         Path key =

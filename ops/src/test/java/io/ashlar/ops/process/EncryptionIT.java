@@ -120,6 +120,7 @@ class EncryptionIT {
     }
 
     @Test
+    @Tag("full")
     void aWrongKeyIsRefusedAndDestroysNothing() throws IOException {
         Path secret = image(SECRET);
         try (LocalCluster cluster = start()) {
@@ -151,6 +152,7 @@ class EncryptionIT {
     }
 
     @Test
+    @Tag("full")
     void backupsAndExportsNeedAKey() throws IOException {
         Path secret = image(SECRET);
         Files.createDirectory(scratch.resolve("store"));

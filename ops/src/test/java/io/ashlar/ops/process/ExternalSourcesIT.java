@@ -209,6 +209,7 @@ class ExternalSourcesIT {
     }
 
     @Test
+    @Tag("full")
     void anImportWaitsForItsSourceAndRefusesAnotherOne() throws Exception {
         byte[] model = image();
         Path raw = Files.write(scratch.resolve("vm.img"), model);

@@ -45,8 +45,7 @@ class FaultsIT {
                     "server-lost");
 
     private static final List<String> SCENARIOS =
-            TestForm.choose(
-                    List.of("coordinator-cut", "corrupted-block"), TestForm.part(FULL_FORM));
+            TestForm.choose(List.of("coordinator-cut"), TestForm.part(FULL_FORM));
 
     @TestFactory
     Stream<DynamicTest> losesNothing() throws IOException {

@@ -466,6 +466,7 @@ class NvmeIT {
     }
 
     @Test
+    @Tag("full")
     void topShowsTheWritesOfAHost() {
         try (MultipathHost host = connectAll("busy", create("busy"));
                 MetadataClient metadata =
@@ -485,6 +486,7 @@ class NvmeIT {
     }
 
     @Test
+    @Tag("full")
     void benchMeasuresAPublishedVolume() {
         create("measured");
         submit(new Command.UnpublishVolume("measured", "", 0));
@@ -581,6 +583,7 @@ class NvmeIT {
 
     @Test
     @Order(Order.DEFAULT + 2)
+    @Tag("full")
     void aFullClusterReportsCapacityExceededAndStillReads() {
         String subsystem = create("full", DEVICE_BYTES, 3, 512);
         byte[] data = new byte[MIB];

@@ -163,6 +163,7 @@ class PackageIT {
 
     /** The AOT cache was created on the build machine's CPU, and Nehalem has no AVX. */
     @Test
+    @Tag("full")
     void startsOnAProcessorOlderThanItsBuilders() {
         Program.require("qemu-x86_64", "qemu-user");
         boolean arm = System.getProperty("os.arch").equals("aarch64");

@@ -40,7 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs command blocks from the manual as they are written. {@link PackageIT} runs those of the
- * install page, {@link GuestIT} those of the clients page, and {@link TutorialIT} the tutorial.
+ * install page, {@code ops/guest-test} those of the clients page, and {@link TutorialIT} the
+ * tutorial.
  */
 @Tag("long")
 class PageCommandsIT {
@@ -227,6 +228,7 @@ class PageCommandsIT {
     }
 
     @Test
+    @Tag("full")
     void aClusterOfProcesses() throws IOException {
         Program.require("nbdcopy", "libnbd-bin");
         Program.require("jq", "jq");

@@ -61,6 +61,7 @@ class RevertIT {
 
     /** An override loses writes, as a power cut of all mirrors does (P5). */
     @Test
+    @Tag("full")
     void revertAndOverwriteWorkAfterALossAndClientsAreStillTold(
             LocalCluster cluster, @TempDir Path store) {
         cluster.createVolume("data", "8MiB");

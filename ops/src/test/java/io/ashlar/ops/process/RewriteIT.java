@@ -239,6 +239,7 @@ class RewriteIT {
     }
 
     @Test
+    @Tag("full")
     void aRevertIsFinishedOnAFullDeviceAndItsFrozenFirstAttemptIsFenced() {
         create("db", SIZE);
         byte[] monday = write("db", SIZE, 1);
@@ -337,6 +338,7 @@ class RewriteIT {
     }
 
     @Test
+    @Tag("full")
     void anUndoListsThePreviousBlocksThatCannotBeRead() throws IOException {
         create("db", SIZE);
         write("db", SIZE, 1);
@@ -375,6 +377,7 @@ class RewriteIT {
     }
 
     @Test
+    @Tag("full")
     void aRewriteWithoutRoomIsRefusedAndChangesNothing() {
         int size = (int) (space().usableBytes() * 6 / 10 / MIB) * MIB;
         create("db", size);

@@ -104,6 +104,7 @@ class TlsIT {
     }
 
     @Test
+    @Tag("full")
     void aServerWhoseCertificateLacksItsAddressIsNamedAndGetsNoMirrors() {
         Program.require("openssl", "openssl");
         String tls = Certificates.make(scratch).daemons().toString();

@@ -75,6 +75,7 @@ class TutorialIT {
     }
 
     @Test
+    @Tag("full")
     void twoSitesFailOverAsThePageShows() throws IOException {
         // A stopped cluster keeps its range of ports reserved.
         for (String site : List.of("A", "B")) {
