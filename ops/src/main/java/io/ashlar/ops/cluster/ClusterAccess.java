@@ -21,6 +21,11 @@ public interface ClusterAccess extends MetadataClient {
     /** Returns the certificates for connections to the cluster, if it uses TLS. */
     Optional<TlsFiles> tls();
 
+    /** Returns the key that encrypts the secrets in the mapping tables, if this process has it. */
+    default Optional<SealingKey> sealingKey() {
+        return tls().map(TlsFiles::directory).flatMap(SealingKey::in);
+    }
+
     /**
      * Throws if a user has cancelled this work. Call it before a step that changes or deletes data.
      */

@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup.store;
 
-import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.crypt.SealingKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -83,7 +82,7 @@ public record NamedStores(ClusterAccess cluster) {
             return store;
         }
         SealingKey key =
-                sealingKey()
+                cluster.sealingKey()
                         .orElseThrow(() ->
                                 new StorageException(
                                         ErrorCode.LOCKED,
@@ -95,7 +94,8 @@ public record NamedStores(ClusterAccess cluster) {
     /** Returns the row for a store. Without a sealing key, it refers to the kit for the secrets. */
     public StoreRow toRow(StoreDefinition store, Path kit) {
         Optional<String> sealed =
-                sealingKey().map(key -> key.seal(subject(store.name()), RecoveryKit.encode(store)));
+                cluster.sealingKey()
+                        .map(key -> key.seal(subject(store.name()), RecoveryKit.encode(store)));
         return new StoreRow(
                 store.name(),
                 store.location(),
@@ -103,10 +103,6 @@ public record NamedStores(ClusterAccess cluster) {
                 sealed.orElse(""),
                 sealed.isPresent() ? "" : StoreLocation.absolute(kit),
                 false);
-    }
-
-    private Optional<SealingKey> sealingKey() {
-        return cluster.tls().map(TlsFiles::directory).flatMap(SealingKey::in);
     }
 
     /** Sealed secrets depend on this text, so it must not change. */

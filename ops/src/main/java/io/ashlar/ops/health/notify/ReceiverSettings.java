@@ -3,14 +3,13 @@ package io.ashlar.ops.health.notify;
 import io.ashlar.common.crypt.SealingKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.metadata.model.Delivery;
 import io.ashlar.metadata.model.ReceiverRow;
+import io.ashlar.ops.cluster.ReceiverSecrets;
 import io.ashlar.ops.json.Json;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Supplier;
 import tools.jackson.core.JacksonException;
 
@@ -59,41 +58,25 @@ public record ReceiverSettings(
      */
     public ReceiverRow toRow(String name, Optional<SealingKey> key) {
         var _ = Sender.of(this);
-        String json = Json.line(this);
-        return new ReceiverRow(
-                name,
-                UUID.randomUUID(),
-                kind.id(),
-                kind == Kind.MAIL ? String.join(", ", to) : URI.create(url).getHost(),
-                key.map(sealing -> sealing.seal(subject(name), json)).orElse(json),
-                key.isPresent(),
-                1,
-                Delivery.NONE);
+        String target = kind == Kind.MAIL ? String.join(", ", to) : URI.create(url).getHost();
+        return ReceiverSecrets.newRow(name, kind.id(), target, Json.line(this), key);
     }
 
     /** Reads the settings of a row. */
     static ReceiverSettings of(ReceiverRow row, Supplier<Optional<SealingKey>> key) {
         String json =
-                row.sealed()
-                        ? key.get()
-                                .orElseThrow(() ->
-                                        new StorageException(
-                                                ErrorCode.LOCKED,
-                                                "the metadata peer lacks the cluster's "
-                                                        + SealingKey.FILE))
-                                .unseal(subject(row.name()), row.settings())
-                        : row.settings();
+                ReceiverSecrets.settings(row, key)
+                        .orElseThrow(() ->
+                                new StorageException(
+                                        ErrorCode.LOCKED,
+                                        "the metadata peer lacks the cluster's "
+                                                + SealingKey.FILE));
         try {
             return Json.MAPPER.readValue(json, ReceiverSettings.class);
         } catch (JacksonException _) { // its message may quote a secret
             throw new StorageException(
                     ErrorCode.WRONG_VERSION, "this version cannot read the receiver's settings");
         }
-    }
-
-    /** Sealed secrets depend on this text, so it must not change. */
-    private static String subject(String name) {
-        return "the settings of receiver " + name;
     }
 
     @Override
