@@ -29,6 +29,7 @@ import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.session.StandardOutput;
 import io.ashlar.ops.daemon.DeviceOption;
 import io.ashlar.ops.daemon.Preloading;
+import io.ashlar.ops.report.Times;
 import io.ashlar.ops.snapshot.VolumeExports;
 import io.ashlar.ops.volume.cli.VolumeSpec;
 import java.io.PrintWriter;
@@ -37,6 +38,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalTime;
 import java.util.HashMap;
 import java.util.List;
@@ -229,6 +231,7 @@ public final class Ashlar {
                 .registerConverter(DeviceClass.class, strictly(DeviceClass::new))
                 .registerConverter(DeviceConfig.class, strictly(DeviceOption::parse))
                 .registerConverter(Duration.class, strictly(Durations::parse))
+                .registerConverter(Instant.class, strictly(Times::parse))
                 .registerConverter(Period.class, strictly(Period::parse))
                 .registerConverter(LocalTime.class, strictly(ScheduleChange::parseTime))
                 .registerConverter(PeerAddress.class, strictly(PeerAddress::parse))

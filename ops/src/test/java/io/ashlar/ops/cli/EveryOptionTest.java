@@ -185,6 +185,7 @@ class EveryOptionTest {
             case "Duration" -> "1min";
             case "Period" -> "1d";
             case "LocalTime" -> "02:30";
+            case "Instant" -> "2027-01-04T02:00:00Z";
             case "HostPort" -> ADDRESS;
             case "PeerAddress", "PeerList" -> "m1@" + ADDRESS;
             case "NbdDevice" -> "/dev/nbd0";
