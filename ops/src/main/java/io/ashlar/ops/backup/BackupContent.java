@@ -13,6 +13,7 @@ import io.ashlar.ops.backup.store.StoreLocation;
 import io.ashlar.ops.backup.store.StoredBytes;
 import io.ashlar.ops.cluster.Progress;
 import io.ashlar.ops.volume.RewriteContent;
+import io.ashlar.ops.volume.RewriteContent.Start;
 import io.ashlar.ops.volume.RewriteTarget;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +49,11 @@ final class BackupContent implements RewriteContent {
                         StoreLocation.ifRecordable(store.location()).orElse(""),
                         store.recordedKeySource(),
                         skipUnreadable);
+    }
+
+    /** Replaces what {@link #saved} returns. */
+    void describeAs(Backups.Original later) {
+        saved = later;
     }
 
     /** Returns what the backup records of its volume. Only the first call reads the store. */

@@ -126,6 +126,11 @@ public final class BackupRestore {
                 hold(row.id(), name), row.id(), name, () -> rewrite.finish(row, content, force));
     }
 
+    /** Uses a description of the volume that is later than the one in its backup. */
+    void describeAs(Backups.Original later) {
+        content.describeAs(later);
+    }
+
     /** Restores to a raw image file, which needs no cluster. */
     public RestoreReport toFile(Path file, boolean overwrite) {
         BackupHold hold = holdFor(UUID.randomUUID(), "a restore to a file");
@@ -251,7 +256,14 @@ public final class BackupRestore {
      */
     public void instantly(
             String name, Optional<UUID> job, long minimumBytes, RestoreOptions wanted) {
-        new InstantRestore(cluster, store, backups, backup, content.source(), warnings)
+        new InstantRestore(
+                        cluster,
+                        store,
+                        backups,
+                        backup,
+                        content.saved(),
+                        content.source(),
+                        warnings)
                 .run(name, job, minimumBytes, wanted);
     }
 

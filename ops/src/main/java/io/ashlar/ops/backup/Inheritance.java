@@ -108,7 +108,7 @@ record Inheritance(
                                     .equals(options.labels().get(ClaimName.RESTORING_LABEL)))
                     .isPresent();
         }
-        return name.equals(backup.volume())
+        return name.equals(saved.name())
                 || (cluster.findVolume(backup.volume()).isEmpty() && !wasRenamed());
     }
 
@@ -222,7 +222,7 @@ record Inheritance(
      * Only one volume can have it, so a trial under another name must leave it to the real restore.
      */
     private void setIdentity(VolumeRow volume) {
-        if (!volume.name().equals(backup.volume())) {
+        if (!volume.name().equals(saved.name())) {
             lacks(volume).identity("it has another name");
         } else if (saved.identity().isEmpty()) {
             lacks(volume).identity("the backup does not record it");

@@ -40,6 +40,7 @@ record InstantRestore(
         BackupStoreAccess store,
         Backups backups,
         Backup backup,
+        Backups.Original saved,
         RewriteSource source,
         Consumer<String> warnings) {
 
@@ -66,14 +67,14 @@ record InstantRestore(
                     "volume '%s' exists: an instant restore creates a new one, so name another with --to"
                             .formatted(name));
         }
-        Backups.Original saved = backups.settings(backup);
+
         RestoreOptions marked = wanted.markedBy(request);
         String lacked = MissingData.adding("", MissingData.ranges(saved.labels(), backup.size()));
         RestoreOptions initial =
                 lacked.isEmpty() ? marked : marked.withLabel(MissingData.LABEL, lacked);
         VolumeRow volume =
                 existing.orElseGet(
-                        () -> create(name, Math.max(minimumBytes, backup.size()), saved, initial));
+                        () -> create(name, Math.max(minimumBytes, backup.size()), initial));
         // A volume that is deleted again must not have taken its original's NVMe UUID.
         new VolumeSources(cluster).awaitStart(volume, existing.isEmpty(), warnings);
         new Inheritance(cluster, store, backup, saved, marked, warnings).complete(volume);
@@ -158,8 +159,7 @@ record InstantRestore(
      * Each volume's hold has its own id, so that the cleanup for a deleted volume cannot release
      * it.
      */
-    private VolumeRow create(
-            String name, long sizeBytes, Backups.Original saved, RestoreOptions wanted) {
+    private VolumeRow create(String name, long sizeBytes, RestoreOptions wanted) {
         UUID id = UUID.randomUUID();
         try (SourceImage image = backups.image(backup, new FrameCache(), Optional.empty())) {
             return new RestoredVolumeCreation(cluster, backup, saved, wanted, warnings)

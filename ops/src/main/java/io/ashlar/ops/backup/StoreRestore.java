@@ -2,100 +2,397 @@ package io.ashlar.ops.backup;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.metadata.model.Lease;
+import io.ashlar.metadata.model.DiskIdentity;
+import io.ashlar.metadata.model.Labels;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSettings;
+import io.ashlar.ops.backup.RestorePlanReport.OmittedVolume;
 import io.ashlar.ops.backup.store.Backup;
+import io.ashlar.ops.backup.store.BackupStoreAccess;
 import io.ashlar.ops.backup.store.Backups;
 import io.ashlar.ops.backup.store.RestorePlan;
+import io.ashlar.ops.backup.store.RestorePlan.Restorable;
 import io.ashlar.ops.cluster.ClusterAccess;
+import io.ashlar.ops.cluster.FreeSpace;
+import io.ashlar.ops.report.Count;
+import io.ashlar.ops.report.Times;
+import io.ashlar.ops.volume.RewriteRequest;
+import io.ashlar.ops.volume.VolumeCreation;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
- * Restores the volumes of a store that a cluster lacks, as after the loss of the original cluster.
+ * Restores a cluster from a store. It keeps no state of its own: a repetition makes the same plan,
+ * and recognizes the volumes of an earlier attempt by their labels and identities. The steps are:
+ *
+ * <ol>
+ *   <li>Restore the volumes. No schedule runs yet, so nothing prunes a backup of the plan.
+ *   <li>Take over their backups, without which their first scheduled run would be refused.
+ *   <li>Set the schedules and the rest of the configuration.
+ *   <li>Store this cluster's record, and only then name it as the successor.
+ * </ol>
  */
 public final class StoreRestore {
-    private StoreRestore() {}
 
     /**
-     * Passes the planned backup of each missing volume to {@code restore}. A failure does not stop
-     * the other volumes.
+     * What the operator asks for.
      *
-     * @param prefix the start of the volumes' names
-     * @param source the cluster whose backups to restore; required if the store has several
-     * @param warnings returns the warnings of all restores
+     * @param trial whether to take nothing over
+     * @param settings those that replace the saved ones
+     * @param masterKey encrypts the volumes that were encrypted
      */
-    public static StoreRestoreReport run(
+    public record Options(
+            RestorePlan.Scope scope,
+            boolean instant,
+            boolean trial,
+            VolumeSettings settings,
+            Optional<Path> masterKey) {}
+
+    private record Pending(
+            RestorePlan.Volume volume, Restorable from, RestoreSpace.Demand demand) {}
+
+    private final ClusterAccess cluster;
+    private final BackupStoreAccess store;
+    private final Backups backups;
+    private final Options options;
+    private final ClusterState before;
+    private final RestorePlan plan;
+    private final RestoreSpace space;
+    private final RestoredConfiguration configuration;
+
+    private final List<Pending> pending = new ArrayList<>();
+    private final List<String> taken = new ArrayList<>();
+    private final List<OmittedVolume> leftOut = new ArrayList<>();
+    private final Map<RestorePlan.Volume, VolumeRow> complete = new LinkedHashMap<>();
+    private final List<String> existing = new ArrayList<>();
+    private final List<String> restored = new ArrayList<>();
+    private final Map<String, String> failed = new TreeMap<>();
+
+    /** Makes the plan, and compares it with the cluster. This changes nothing. */
+    public StoreRestore(
             ClusterAccess cluster,
+            BackupStoreAccess store,
             Backups backups,
-            String prefix,
-            Optional<String> source,
-            Consumer<Backup> restore,
-            Supplier<List<String>> warnings) {
-        List<String> restored = new ArrayList<>();
-        List<String> existing = new ArrayList<>();
-        Map<String, String> failed = new TreeMap<>();
-        RestorePlan plan = backups.planRestore(prefix, source, cluster.clusterId());
-        for (String volume : plan.volumes()) {
-            Optional<VolumeRow> found = cluster.findVolume(volume);
-            try {
-                if (found.flatMap(RewriteRow::describe).isPresent()) {
-                    failed.put(
-                            volume,
-                            "its rewrite has not ended: run 'ashlar rewrite finish "
-                                    + volume
-                                    + "'");
-                } else if (found.filter(row -> !isStarting(row)).isPresent()) {
-                    requireNotBlank(plan, found.get());
-                    existing.add(volume);
-                } else {
-                    Backup backup = plan.backupOf(volume);
-                    restore.accept(backup);
-                    restored.add(backup.fullName());
-                }
-            } catch (StorageException e) {
-                if (Thread.currentThread().isInterrupted()) {
-                    throw e;
-                }
-                failed.put(volume, String.valueOf(e.getMessage()));
+            Options options,
+            Consumer<String> warnings) {
+        this.cluster = cluster;
+        this.store = store;
+        this.backups = backups;
+        this.options = options;
+        this.before = ClusterState.read(cluster);
+        this.plan = backups.planRestore(options.scope, before.id());
+        this.space = new RestoreSpace(cluster);
+        this.configuration =
+                new RestoredConfiguration(cluster, before, plan, store, options.trial, warnings);
+        if (plan.volumes().isEmpty()) {
+            throw new StorageException(ErrorCode.NOT_FOUND, nothingFound(options.scope));
+        }
+        plan.warnings().forEach(warnings);
+        classify();
+    }
+
+    private static String nothingFound(RestorePlan.Scope scope) {
+        return "this store has no backup"
+                + (scope.prefix().isEmpty()
+                        ? ""
+                        : " of a volume with the prefix '" + scope.prefix() + "'")
+                + scope.at().map(time -> " until " + time).orElse("");
+    }
+
+    private void classify() {
+        Map<String, VolumeRow> byName = new HashMap<>();
+        Map<DiskIdentity, VolumeRow> byDisk = new HashMap<>();
+        for (VolumeRow row : before.volumes()) {
+            byName.put(row.name(), row);
+            byDisk.put(before.disk(row.id()), row);
+        }
+        for (RestorePlan.Volume volume : plan.volumes()) {
+            Optional<VolumeRow> named = Optional.ofNullable(byName.get(volume.name()));
+            Optional<VolumeRow> same =
+                    volume.disk()
+                            .map(byDisk::get)
+                            .or(() -> named.filter(row -> isMadeFor(volume, row)))
+                            .filter(row -> !isUnfinished(row));
+            if (same.filter(ClusterState::isReplica).isPresent()) {
+                leftOut.add(new OmittedVolume(volume.name(), "this cluster has its replica"));
+            } else if (same.isPresent() && !isReplaced(volume)) {
+                existing.add(volume.name());
+                complete.put(volume, same.get());
+            } else {
+                classifyAbsent(volume, named);
             }
         }
-        if (restored.isEmpty() && existing.isEmpty() && failed.isEmpty()) {
-            throw new StorageException(
-                    ErrorCode.NOT_FOUND,
-                    "this store has no backup"
-                            + (prefix.isEmpty()
-                                    ? ""
-                                    : " of a volume with the prefix '" + prefix + "'"));
+    }
+
+    /** A deleted volume shares its identity with the one that was restored in its place. */
+    private boolean isReplaced(RestorePlan.Volume volume) {
+        return volume.choice() instanceof RestorePlan.LeftOut;
+    }
+
+    private void classifyAbsent(RestorePlan.Volume volume, Optional<VolumeRow> named) {
+        switch (volume.choice()) {
+            case RestorePlan.LeftOut(String reason) ->
+                    leftOut.add(new OmittedVolume(volume.name(), reason));
+            case RestorePlan.Missing(String reason) -> failed.put(volume.name(), reason);
+            case Restorable from -> {
+                boolean isTaken = named.filter(row -> !isMadeFor(volume, row)).isPresent();
+                if (isTaken && isOwn()) {
+                    leftOut.add(
+                            new OmittedVolume(volume.name(), "another volume has its name now"));
+                    return;
+                }
+                if (isTaken) {
+                    taken.add(volume.name());
+                }
+                pending.add(new Pending(volume, from, space.demand(from, options.settings)));
+            }
         }
-        return new StoreRestoreReport(restored, existing, failed, warnings.get());
+    }
+
+    private boolean isOwn() {
+        return plan.cluster().equals(before.id().toString());
+    }
+
+    /** If the store does not show which volume is meant, the operator has chosen by name. */
+    private boolean isMadeFor(RestorePlan.Volume volume, VolumeRow row) {
+        return volume.choice() instanceof Restorable from
+                ? isRestoredFrom(from, row)
+                        || isRestoring(from, row, true)
+                        || isRestoring(from, row, false)
+                : volume.disk().isEmpty();
+    }
+
+    private boolean isRestoredFrom(Restorable from, VolumeRow row) {
+        return BackupRestore.hasRestored(request(from, true), row)
+                || BackupRestore.hasRestored(request(from, false), row);
+    }
+
+    private boolean isRestoring(Restorable from, VolumeRow row, boolean instant) {
+        return BackupRestore.isRestoring(request(from, instant), row);
+    }
+
+    private static boolean isUnfinished(VolumeRow row) {
+        return row.labels().containsKey(Labels.RESTORING) || RewriteRow.describe(row).isPresent();
+    }
+
+    /** Returns the id that all attempts to restore this backup here have in common. */
+    private UUID request(Restorable from, boolean instant) {
+        String text =
+                String.join(
+                        " ",
+                        before.id().toString(),
+                        from.backup().fullName(),
+                        Backups.version(from.backup()),
+                        instant ? "instant" : "copy");
+        return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public RestorePlanReport plan() {
+        List<String> notes = new ArrayList<>(plan.warnings());
+        pending.stream()
+                .map(each -> each.from.remark())
+                .filter(text -> !text.isEmpty())
+                .forEach(notes::add);
+        notes.addAll(configuration.notes());
+        return new RestorePlanReport(
+                plan.cluster(),
+                plan.record().map(version -> Times.utc(version.atMillis())).orElse(""),
+                pending.stream()
+                        .map(each ->
+                                new RestorePlanReport.PlannedVolume(
+                                        each.volume.name(),
+                                        each.from.backup().fullName(),
+                                        Times.utc(each.from.backup().atMillis()),
+                                        each.demand.dataBytes(),
+                                        each.demand.mirrors()))
+                        .toList(),
+                List.copyOf(leftOut),
+                failed.entrySet().stream()
+                        .map(each -> new OmittedVolume(each.getKey(), each.getValue()))
+                        .toList(),
+                RestoreSpace.needed(demands()),
+                space.freeBytes(),
+                notes);
+    }
+
+    /** An interrupted restore has reserved its space already. */
+    private List<RestoreSpace.Demand> demands() {
+        Set<String> begun =
+                before.volumes().stream().map(VolumeRow::name).collect(Collectors.toSet());
+        return pending.stream()
+                .filter(each -> !begun.contains(each.volume.name()))
+                .map(Pending::demand)
+                .toList();
+    }
+
+    /** Returns why no volume should be created. */
+    private Optional<String> refusal() {
+        if (!taken.isEmpty()) {
+            return Optional.of(
+                    "other volumes, or restores of other backups, have taken the names %s: rename or delete them, or add --exclude"
+                            .formatted(Count.names(taken, "name")));
+        }
+        if (options.masterKey.isEmpty()
+                && pending.stream().anyMatch(each -> each.from.backup().encrypted())) {
+            return Optional.of(
+                    "volumes were encrypted: add --master-key FILE to encrypt the new ones");
+        }
+        var _ = VolumeCreation.newKey(options.masterKey); // refuses an unusable file
+        return space.lackOfServers(demands()).or(this::lackOfSpace);
+    }
+
+    /** The space of volumes that were just deleted comes with a delay. */
+    private Optional<String> lackOfSpace() {
+        try {
+            return new FreeSpace(cluster, _ -> true)
+                    .retryWhileGrowing(() -> {
+                        new RestoreSpace(cluster)
+                                .lackOfSpace(demands())
+                                .ifPresent(reason -> {
+                                    throw new StorageException(ErrorCode.NO_SPACE, reason);
+                                });
+                        return Optional.empty();
+                    });
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.NO_SPACE) {
+                throw e;
+            }
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
     }
 
     /**
-     * A restore that is killed just after it has created its volume leaves no rewrite. The volume
-     * must not count as restored.
+     * Carries the plan out, unless it is refused. A failure does not stop the other steps.
+     *
+     * @param dryRun whether to stop after the checks
+     * @param restores prepares the restore of one backup
+     * @param warnings returns the warnings of all restores
      */
-    private static void requireNotBlank(RestorePlan plan, VolumeRow volume) {
-        String name = volume.name();
-        if (volume.lease().equals(Lease.NEVER) && volume.origin().isEmpty() && plan.hasData(name)) {
-            throw new StorageException(
-                    ErrorCode.ALREADY_EXISTS,
-                    "the volume exists, but was never written: use 'ashlar backup restore %s --overwrite'"
-                            .formatted(name));
+    public StoreRestoreReport run(
+            boolean dryRun,
+            Function<Backup, BackupRestore> restores,
+            Supplier<List<String>> warnings) {
+        RestorePlanReport planned = plan();
+        Optional<String> refusal = refusal();
+        if (refusal.isEmpty() && !dryRun) {
+            pending.forEach(each ->
+                    attempt(
+                            each.volume.name(),
+                            () -> restore(each, restores.apply(each.from.backup()))));
+            finish();
+        }
+        return new StoreRestoreReport(
+                planned, restored, existing, failed, refusal.orElse(""), warnings.get());
+    }
+
+    /** An interrupted restore is finished in the way in which it began. */
+    private void restore(Pending each, BackupRestore restore) {
+        String name = each.volume.name();
+        Backups.Original saved = each.from.saved();
+        RestoreOptions wanted =
+                RestoreOptions.of(
+                        RestoreOptions.Caller.OPERATOR,
+                        options.settings,
+                        VolumeCreation.newKey(
+                                options.masterKey.filter(_ -> each.from.backup().encrypted())));
+        boolean instant =
+                cluster.findVolume(name)
+                        .map(row -> isRestoring(each.from, row, true))
+                        .orElse(options.instant);
+        UUID request = request(each.from, instant);
+        restore.describeAs(saved.withSchedules(configuration.leftToVolume(saved)));
+        if (instant) {
+            restore.instantly(name, Optional.of(request), 0, wanted);
+        } else {
+            restore.forJob(
+                    name,
+                    RewriteRequest.ofJob(request, Instant.now()),
+                    /* overwrite= */ false,
+                    wanted);
+        }
+        VolumeRow row = cluster.volume(name).volume();
+        complete.put(each.volume, row);
+        restored.add(each.from.backup().fullName());
+        if (row.labels().containsKey(MissingData.LABEL)) {
+            failed.put(
+                    "part of " + name, "the volume already lacked that data when it was backed up");
         }
     }
 
-    /**
-     * Whether a restore was interrupted without leaving a rewrite. Repeating it completes the
-     * volume, or fails.
-     */
-    private static boolean isStarting(VolumeRow volume) {
-        return InstantRestore.isUnfinished(volume);
+    private void finish() {
+        Set<Long> missing =
+                plan.volumes().stream()
+                        .filter(volume -> failed.containsKey(volume.name()))
+                        .map(RestorePlan.Volume::id)
+                        .collect(Collectors.toCollection(HashSet::new));
+        Map<Long, VolumeRow> scheduled = new HashMap<>();
+        complete.forEach((volume, row) -> {
+            if (isOwn() && existing.contains(volume.name())) {
+                return;
+            }
+            if (options.trial
+                    || attempt("the backups of " + volume.name(), () -> takeOver(volume, row))) {
+                scheduled.put(volume.id(), row);
+            } else {
+                missing.add(volume.id());
+            }
+        });
+        configuration.apply(scheduled, missing, this::attempt);
+        if (!options.trial && !scheduled.isEmpty()) {
+            attempt("the cluster's record", this::succeed);
+        }
+    }
+
+    private void takeOver(RestorePlan.Volume volume, VolumeRow row) {
+        String own = before.id().toString();
+        boolean isNew = !existing.contains(volume.name());
+        volume.disk()
+                .filter(disk -> isNew || !backups.takeovers().hasTakenOver(own, disk))
+                .ifPresent(disk -> {
+                    long contentMillis =
+                            volume.choice() instanceof Restorable from && isRestoredFrom(from, row)
+                                    ? from.backup().atMillis()
+                                    : 0;
+                    backups.takeovers()
+                            .takeOver(own, plan.cluster(), disk, contentMillis, before.atMillis());
+                });
+    }
+
+    private void succeed() {
+        var _ = ClusterState.read(cluster).saveTo(backups, store);
+        if (failed.isEmpty() && options.scope.isWhole() && !isOwn() && !plan.cluster().isEmpty()) {
+            backups.takeovers().succeed(before.id().toString(), plan.cluster(), before.atMillis());
+        }
+    }
+
+    /** Runs a step, records its failure, and returns whether it has succeeded. */
+    private boolean attempt(String subject, Runnable step) {
+        try {
+            step.run();
+            return true;
+        } catch (StorageException e) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw e;
+            }
+            failed.put(subject, String.valueOf(e.getMessage()));
+            return false;
+        }
     }
 }

@@ -119,6 +119,7 @@ final class BackupJob extends Task<JobRow, Command.EndJob> {
         try (Destination store = context.stores().open(cluster, job)) {
             saveAgain(store, saveDue(store));
             if (saved > 0) {
+                attempt("the cluster's record was not stored: ", store::saveRecord);
                 attempt("the mapping tables were not exported: ", () -> exportTables(store));
             }
             if (complete()) {

@@ -32,6 +32,9 @@ interface Destination extends AutoCloseable {
     /** The time of a volume's newest backup in this store, in ms since 1970. */
     OptionalLong newestMillis(VolumeRow volume);
 
+    /** Updates the cluster's record. */
+    void saveRecord();
+
     /** Stores an export of the mapping tables. */
     void saveTables(byte[] export);
 

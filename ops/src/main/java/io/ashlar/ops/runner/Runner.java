@@ -35,6 +35,7 @@ public final class Runner implements AutoCloseable {
 
     private final MetadataClient metadata;
     private final BackupRuns backups;
+    private final ClusterRecorder recorder;
 
     /** The backups come last, because the end of their sessions frees the claims of all kinds. */
     private final List<Poller<?, ?>> pollers;
@@ -52,6 +53,8 @@ public final class Runner implements AutoCloseable {
         RunCalls calls = new RunCalls(client, clock, () -> false);
         // A runner does not know whether schedules wait, and a failed run is retried anyway.
         SharedStores stores = new SharedStores(this::isStuck);
+        ClusterRecorder recorder = new ClusterRecorder(access, clock::nanos);
+        this.recorder = recorder;
         BackupJob.Context context =
                 new BackupJob.Context(
                         client,
@@ -62,7 +65,8 @@ public final class Runner implements AutoCloseable {
                                                 access,
                                                 cluster,
                                                 job,
-                                                DrillHolds.of(cluster, calls))),
+                                                DrillHolds.of(cluster, calls),
+                                                recorder)),
                         new TableExports(clock),
                         clock);
         // The ids of both sessions are below 2^53, so that JSON parsers that use doubles read them
@@ -106,6 +110,7 @@ public final class Runner implements AutoCloseable {
         }
         Runner runner = new Runner(name, group, tls);
         runner.pollers.forEach(Poller::start);
+        runner.recorder.start();
         return runner;
     }
 
@@ -127,7 +132,8 @@ public final class Runner implements AutoCloseable {
     @Override
     public void close() {
         try (metrics;
-                metadata) {
+                metadata;
+                recorder) {
             Poller.closeAll(pollers, CLEANUP_TIME);
         } catch (StorageException e) {
             LOG.warn("the runner's session is left to expire: {}", e.getMessage());

@@ -24,15 +24,23 @@ final class StoreDestination implements Destination {
     private final ClusterId cluster;
     private final Backups backups;
     private final DrillHolds drillHolds;
+    private final ClusterRecorder recorder;
+    private final BackupStoreAccess store;
     private final List<Backup> saved = new ArrayList<>();
 
     /** Opens the job's store. */
-    StoreDestination(ClusterAccess access, ClusterId cluster, JobRow job, DrillHolds drillHolds) {
+    StoreDestination(
+            ClusterAccess access,
+            ClusterId cluster,
+            JobRow job,
+            DrillHolds drillHolds,
+            ClusterRecorder recorder) {
         this.cluster = cluster;
         this.drillHolds = drillHolds;
+        this.recorder = recorder;
+        this.store = BackupStoreAccess.of(job.task());
         this.backups =
-                BackupStoreAccess.of(job.task())
-                        .open(access, /* uncached= */ false)
+                store.open(access, /* uncached= */ false)
                         .forJob(cluster + "/" + job.id(), job.state().epoch());
     }
 
@@ -53,6 +61,11 @@ final class StoreDestination implements Destination {
                                 && backup.volumeId() == volume.id().value())
                 .mapToLong(Backup::atMillis)
                 .max();
+    }
+
+    @Override
+    public void saveRecord() {
+        recorder.save(backups, store);
     }
 
     @Override

@@ -82,6 +82,7 @@ class InheritanceTest {
         labels.putAll(GOLD);
         labels.put(Labels.RESTORED_BY, "1");
         return new Backups.Original(
+                backup.volume(),
                 512,
                 labels,
                 VolumeSettings.of(policy).with(VolumeSetting.DELETE_PROTECTION, true),

@@ -51,7 +51,7 @@ class CatalogCommandsTest {
             snapshot unschedule: RemoveSchedule
             backup create: PlanSnapshots HoldSnapshot RecordBackup ReleaseHold DeleteSnapshot
             backup restore: CreateFromSource RemoveSource StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule ProtectJob AdoptIdentity ChangeSettings
-            backup restore-all: CreateFromSource RemoveSource StartRewrite UpdateRewrite EndRewrite CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule ProtectJob AdoptIdentity ChangeSettings
+            backup restore-all: CreateFromSource RemoveSource StartRewrite UpdateRewrite EndRewrite CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule ProtectJob AdoptIdentity ChangeSettings SetSelector ApplySelectors Configure ConfigureDeletion CreateToken RenewToken AddReceiver
             backup drill: RequestDrill
             backup run: RequestJob
             backup schedule: SetSchedule ProtectJob

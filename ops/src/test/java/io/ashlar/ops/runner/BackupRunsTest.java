@@ -99,6 +99,9 @@ class BackupRunsTest {
         }
 
         @Override
+        public void saveRecord() {}
+
+        @Override
         public void saveTables(byte[] export) {
             assertTrue(new String(export, StandardCharsets.UTF_8).contains("\"sha256\""));
             call("tables");

@@ -24,6 +24,7 @@ import io.ashlar.ops.backup.BackupTablesReport;
 import io.ashlar.ops.backup.BackupsReport;
 import io.ashlar.ops.backup.ClaimBackups;
 import io.ashlar.ops.backup.ClaimBackupsReport;
+import io.ashlar.ops.backup.ClusterState;
 import io.ashlar.ops.backup.RestoreOptions;
 import io.ashlar.ops.backup.RestoreReport;
 import io.ashlar.ops.backup.SourceStartReport;
@@ -31,12 +32,15 @@ import io.ashlar.ops.backup.StoreRestore;
 import io.ashlar.ops.backup.StoreRestoreReport;
 import io.ashlar.ops.backup.store.Backup;
 import io.ashlar.ops.backup.store.BackupOwner;
+import io.ashlar.ops.backup.store.BackupStoreAccess;
 import io.ashlar.ops.backup.store.Backups;
 import io.ashlar.ops.backup.store.Hold;
+import io.ashlar.ops.backup.store.RestorePlan;
 import io.ashlar.ops.cli.config.TrustedNetworkOption;
 import io.ashlar.ops.cli.session.BackgroundCommand;
 import io.ashlar.ops.cli.session.Confirmation;
 import io.ashlar.ops.cli.session.LongRunning;
+import io.ashlar.ops.cli.session.OutputFormat;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.volume.RewriteRequest;
@@ -45,15 +49,17 @@ import io.ashlar.ops.volume.cli.OverwriteOptions;
 import io.ashlar.ops.volume.cli.SettingOptions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
-import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -131,11 +137,22 @@ public final class BackupCommands {
         run(
                 store,
                 (jobs, name) -> jobs.backUp(name, target, full),
-                backups ->
-                        new BackupsReport(
-                                List.of(
-                                        BackupLists.row(
-                                                creation(store).create(backups, target, full)))));
+                backups -> {
+                    Backup made = creation(store).create(backups, target, full);
+                    saveRecord(store, backups);
+                    return new BackupsReport(List.of(BackupLists.row(made)));
+                });
+    }
+
+    private void saveRecord(StoreOptions store, Backups backups) {
+        try {
+            var _ = ClusterState.read(session).saveTo(backups, store.access(session));
+        } catch (StorageException e) {
+            session.warnings()
+                    .accept(
+                            "the backup is stored, but the cluster's record is not: "
+                                    + e.getMessage());
+        }
     }
 
     /** Checks show no progress. If no backup matches, a background caller waits for the end. */
@@ -304,7 +321,7 @@ public final class BackupCommands {
     @Command(
             name = "restore-all",
             description =
-                    "Restores the newest backup of each volume in the store that the cluster lacks. Volumes that are scheduled together get one instant. It can be repeated.")
+                    "Restores a lost cluster's volumes and configuration, and takes over its backups. It prints its plan first, and can be repeated.")
     void restoreAll(
             @Option(
                             names = "--prefix",
@@ -318,6 +335,27 @@ public final class BackupCommands {
                                     "Chooses the cluster if the store has the backups of several.")
                     Optional<String> cluster,
             @Option(
+                            names = "--exclude",
+                            paramLabel = "NAME",
+                            split = ",",
+                            description = "Leaves these volumes out.")
+                    @Nullable List<String> exclude,
+            @Option(
+                            names = "--at",
+                            paramLabel = "TIME",
+                            description =
+                                    "Restores the cluster as it was then, such as 2027-01-04T02:00:00Z.")
+                    Optional<Instant> at,
+            @Option(
+                            names = "--trial",
+                            description =
+                                    "Takes nothing over, because the original cluster is still in use.")
+                    boolean trial,
+            @Option(
+                            names = "--dry-run",
+                            description = "Prints and checks the plan, and changes nothing.")
+                    boolean dryRun,
+            @Option(
                             names = "--instant",
                             description =
                                     "Makes each volume usable at once. The runners copy the data in the background.")
@@ -330,43 +368,41 @@ public final class BackupCommands {
                                     "Encrypts the volumes that were encrypted. Their backups need it.")
                     Optional<Path> masterKey,
             @Mixin StoreOptions store) {
-        VolumeSettings given = settings.given();
-        BiConsumer<Backups, Backup> restore =
-                (backups, backup) -> {
-                    BackupRestore one =
-                            restoreOf(store, backups, backup, /* skipUnreadable= */ false);
-                    RestoreOptions options =
-                            RestoreOptions.of(
-                                    RestoreOptions.Caller.OPERATOR,
-                                    given,
-                                    VolumeCreation.newKey(
-                                            masterKey.filter(_ -> backup.encrypted())));
-                    if (instant) {
-                        one.instantly(backup.volume(), Optional.empty(), 0, options);
-                    } else {
-                        one.toVolume(
-                                        backup.volume(),
-                                        RewriteRequest.once(),
-                                        Optional.empty(),
-                                        options)
-                                .requireComplete();
-                    }
-                };
+        var _ = settings.given().applyTo(VolumeSettings.DEFAULT_POLICY); // refuses invalid options
+        Optional<BackupStoreAccess> shared = store.forRunners(session);
+        BackupStoreAccess access = shared.orElseGet(() -> store.access(session));
+        StoreRestore.Options options =
+                new StoreRestore.Options(
+                        new RestorePlan.Scope(
+                                prefix.orElse(""),
+                                exclude == null ? Set.of() : Set.copyOf(exclude),
+                                normalized(cluster),
+                                at),
+                        instant,
+                        trial || shared.isEmpty(),
+                        settings.given(),
+                        masterKey);
         StoreRestoreReport report =
                 run(
                         store,
-                        backups ->
-                                StoreRestore.run(
-                                        session,
-                                        backups,
-                                        prefix.orElse(""),
-                                        normalized(cluster),
-                                        backup -> restore.accept(backups, backup),
-                                        session.warnings()::all));
-        if (!report.failed().isEmpty()) {
-            throw new StorageException(
-                    ErrorCode.IO, "not restored: " + String.join(", ", report.failed().keySet()));
-        }
+                        backups -> {
+                            StoreRestore restore =
+                                    new StoreRestore(
+                                            session, access, backups, options, session.warnings());
+                            if (session.format() == OutputFormat.TEXT) {
+                                session.print(restore.plan());
+                            }
+                            return restore.run(
+                                    dryRun,
+                                    backup ->
+                                            restoreOf(
+                                                    store,
+                                                    backups,
+                                                    backup,
+                                                    /* skipUnreadable= */ false),
+                                    session.warnings()::all);
+                        });
+        report.requireComplete();
     }
 
     @Command(

@@ -57,24 +57,34 @@ final class StoreOptions {
     /** Returns the task of a schedule for the store. */
     BackupTask task(Session session, BackupTask.Keep keep) {
         if (kit.isPresent()) {
-            String location = access(session).location();
-            String keyId = RecoveryKit.read(kit.get()).keyId();
-            return new NamedStores(session)
-                    .list().stream()
-                            .filter(row ->
-                                    row.location().equals(location) && row.keyId().equals(keyId))
-                            .findFirst()
-                            .map(row -> BackupStoreAccess.of(row).task(keep))
-                            .orElseThrow(() ->
-                                    new StorageException(
-                                            ErrorCode.NOT_FOUND,
-                                            "the runners do not know this kit's store: run 'ashlar store add --kit FILE'"));
+            return forRunners(session)
+                    .map(registered -> registered.task(keep))
+                    .orElseThrow(() ->
+                            new StorageException(
+                                    ErrorCode.NOT_FOUND,
+                                    "the runners do not know this kit's store: run 'ashlar store add --kit FILE'"));
         }
         if (session.api().isPresent()) {
             String name = name(session);
             return new BackupTask(name, StoreReference.toStore(name), keep);
         }
         return access(session).task(keep);
+    }
+
+    /** Returns the store as a schedule names it; empty for a kit whose store is not registered. */
+    Optional<BackupStoreAccess> forRunners(Session session) {
+        BackupStoreAccess access = access(session);
+        if (kit.isEmpty()) {
+            return Optional.of(access);
+        }
+        String keyId = RecoveryKit.read(kit.get()).keyId();
+        return new NamedStores(session)
+                .list().stream()
+                        .filter(row ->
+                                row.location().equals(access.location())
+                                        && row.keyId().equals(keyId))
+                        .findFirst()
+                        .map(BackupStoreAccess::of);
     }
 
     /** Returns the name under which the API offers the store. */

@@ -85,7 +85,13 @@ final class BackupCreation {
                     ErrorCode.ALREADY_EXISTS,
                     "backup '%s@%s' exists".formatted(store.volume(), name));
         }
-        if (!roots.readable().isEmpty() && roots.of(source.identity()).isEmpty()) {
+        if (!roots.readable().isEmpty()
+                && roots.of(source.identity()).isEmpty()
+                && (source.details().identity().isEmpty()
+                        || !roots.readable()
+                                .getLast()
+                                .disk()
+                                .equals(source.details().identity()))) {
             store.warn(
                     "the earlier backups named '%s' are of %s; they are kept separately from this volume's"
                             .formatted(

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -47,7 +48,7 @@ record BackupReader(VolumeStore store) {
      *
      * @throws StorageException if that is ambiguous, or if a damaged backup may be the newest
      */
-    List<Root> history(Roots roots, Optional<ClusterId> own) {
+    private List<Root> history(Roots roots, Optional<ClusterId> own) {
         if (roots.readable().isEmpty()) {
             throw roots.unreadable().isEmpty()
                     ? Roots.noBackup(store.volume())
@@ -55,19 +56,23 @@ record BackupReader(VolumeStore store) {
                             ErrorCode.CORRUPT, roots.unreadable().getLast().description());
         }
         List<Root> history = roots.ofOneVolume(own);
-        Backup newest = history.getLast().backup();
-        String readable =
-                "the newest readable backup is '%s@%s'".formatted(store.volume(), newest.name());
-        for (Backups.Unreadable root : roots.unreadable()) {
+        requireNoneLater(roots.unreadable(), history.getLast().backup(), store::warn);
+        return history;
+    }
+
+    /** Fails if one of these damaged backups may be newer than the newest readable one. */
+    static void requireNoneLater(
+            List<Backups.Unreadable> damaged, Backup newest, Consumer<String> warnings) {
+        String readable = "the newest readable backup is '%s'".formatted(newest.fullName());
+        for (Backups.Unreadable root : damaged) {
             if (isNamedLater(root, newest.atMillis())) {
                 throw new StorageException(
                         ErrorCode.CORRUPT,
                         "%s; %s: specify that name to use it"
                                 .formatted(root.description(), readable));
             }
-            store.warn(root.description() + "; " + readable);
+            warnings.accept(root.description() + "; " + readable);
         }
-        return history;
     }
 
     /** Whether a damaged backup is named after a time that is later than this one. */

@@ -8,9 +8,11 @@ import io.ashlar.common.objects.BucketSettings;
 import io.ashlar.common.objects.Compression;
 import io.ashlar.common.objects.ObjectStore;
 import io.ashlar.common.objects.ObjectStores;
+import io.ashlar.common.value.Copy;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.DiskIdentity;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.StoreReference;
 import io.ashlar.metadata.model.VolumeRow;
@@ -27,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -290,9 +293,26 @@ public final class Backups implements AutoCloseable {
         return new BackupReader(store(volume)).find(name, own);
     }
 
-    /** Reads the descriptions of all backups, to choose one of each volume. */
-    public RestorePlan planRestore(String prefix, Optional<String> cluster, ClusterId own) {
-        return new RestorePlan(stores(Optional.empty()).toList(), prefix, cluster, own);
+    /**
+     * Reads a cluster's record and the descriptions of all backups, to choose one of each volume.
+     */
+    public RestorePlan planRestore(RestorePlan.Scope scope, ClusterId own) {
+        return new RestorePlanner(
+                        stores(Optional.empty()).toList(), clusterObjects(), scope, own.toString())
+                .plan();
+    }
+
+    /** Returns the versions of a cluster's record. */
+    public ClusterRecords records(String cluster) {
+        return new ClusterRecords(clusterObjects(), cluster, environment.warnings());
+    }
+
+    public Takeovers takeovers() {
+        return new Takeovers(clusterObjects());
+    }
+
+    private ClusterObjects clusterObjects() {
+        return new ClusterObjects(objects, key, compression);
     }
 
     /**
@@ -304,13 +324,34 @@ public final class Backups implements AutoCloseable {
      * @param usedByHosts whether the volume was published to an NVMe host
      */
     public record Original(
+            String name,
             int blockBytes,
             Map<String, String> labels,
             VolumeSettings settings,
             long extentBytes,
             List<AppliedSchedule> schedules,
             Optional<DiskIdentity> identity,
-            boolean usedByHosts) {}
+            boolean usedByHosts) {
+
+        Original named(String other) {
+            return Copy.of(Original.class, this).with(Original::name, other).build();
+        }
+
+        /** Returns a copy with the later labels and settings of a cluster's record. */
+        Original changedTo(ClusterRecord.Volume volume) {
+            Map<String, String> all = new TreeMap<>(labels);
+            all.keySet().removeAll(Labels.ofUsers(labels).keySet());
+            all.putAll(volume.labels());
+            return Copy.of(Original.class, this)
+                    .with(Original::labels, all)
+                    .with(Original::settings, VolumeSettings.parseSaved(volume.settings()))
+                    .build();
+        }
+
+        public Original withSchedules(List<AppliedSchedule> others) {
+            return Copy.of(Original.class, this).with(Original::schedules, others).build();
+        }
+    }
 
     /** Reads those settings with one request. */
     public Original settings(Backup backup) {
@@ -518,7 +559,7 @@ public final class Backups implements AutoCloseable {
         return new Pruning(store)
                 .prune(
                         retention,
-                        roots -> roots.ofCluster(cluster, store::warn),
+                        roots -> Chain.ofCluster(store, takeovers(), roots, cluster),
                         Set.of(),
                         dryRun,
                         accepted);
@@ -534,8 +575,10 @@ public final class Backups implements AutoCloseable {
     public Pruned pruneAfter(Backup made, BackupTask.Keep retention, Set<Long> schedules) {
         Root last = current(made);
         VolumeStore store = storeToChange(made.volume());
-        Function<Roots, List<Root>> scope =
-                roots -> Expiry.scopeAfter(last, roots.of(last.identity()), schedules);
+        Function<Roots, List<Chain>> scope =
+                roots ->
+                        Expiry.scopeAfter(
+                                last, Chain.of(store, takeovers(), roots, last), schedules);
         Pruned pruned =
                 new Pruning(store).prune(retention, scope, Set.of(made.name()), false, () -> {});
         pruned.held().forEach(hold -> store.warn("an expired backup is kept: " + describe(hold)));
@@ -563,11 +606,17 @@ public final class Backups implements AutoCloseable {
      * Checks that the store is not another cluster's.
      *
      * @throws StorageException {@code WRONG_CLUSTER} if it has backups under this volume name, and
-     *     all of them are of other clusters
+     *     all of them are of other clusters, from which this one has not taken them over
      */
     public void requireOwnCluster(ClusterId cluster, String volume) {
-        Set<String> clusters = Roots.read(store(volume)).clusters();
-        if (!clusters.isEmpty() && !clusters.contains(cluster.toString())) {
+        Roots roots = Roots.read(store(volume));
+        Set<String> clusters = roots.clusters();
+        if (!clusters.isEmpty()
+                && !clusters.contains(cluster.toString())
+                && roots.readable().stream()
+                        .flatMap(root -> root.disk().stream())
+                        .distinct()
+                        .noneMatch(disk -> takeovers().hasTakenOver(cluster.toString(), disk))) {
             throw new StorageException(
                     ErrorCode.WRONG_CLUSTER,
                     "the backups of '%s' in this store belong to another cluster (%s): choose another store, or make the first backup with 'ashlar backup create'"

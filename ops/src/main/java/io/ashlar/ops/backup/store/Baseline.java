@@ -20,7 +20,8 @@ import java.util.stream.Stream;
  *
  * <p>The cluster does not record checkpoints, so one whose snapshot is gone may be from before a
  * rollback. Its write positions then prove nothing, and its blocks are reused only after comparing
- * them with the snapshot.
+ * them with the snapshot. The same holds for the backup of a predecessor, which is the volume that
+ * a restore or a promotion has replaced with this one.
  */
 final class Baseline {
 
@@ -33,6 +34,9 @@ final class Baseline {
 
     /** The checkpoint, if its snapshot is known to precede this one. */
     private final Optional<Start> trusted;
+
+    /** Without a base, the last backup of a volume that this one has replaced. */
+    private final Optional<Start> predecessor;
 
     /** The smallest size among the snapshot and the backups that it may build on. */
     private final long smallestSize;
@@ -73,6 +77,9 @@ final class Baseline {
                         .reduce(source.snapshot().sizeBytes(), Math::min);
         StoredPacks packs = StoredPacks.list(store);
         this.base = firstReadable(store, packs, full ? List.of() : bases.reversed());
+        this.predecessor =
+                firstReadable(
+                        store, packs, full || base.isPresent() ? List.of() : predecessors(roots));
         this.checkpoint =
                 firstReadable(
                         store,
@@ -88,6 +95,15 @@ final class Baseline {
                                 .known()
                                 .map(cluster -> cluster.hasSnapshotOf(start.root.backup()))
                                 .orElse(true));
+    }
+
+    /** Returns the backups of the other volumes with this one's identity, the newest first. */
+    private List<Root> predecessors(Roots roots) {
+        return roots.readable().reversed().stream()
+                .filter(root -> !root.identity().equals(source.identity()))
+                .filter(root ->
+                        root.disk().isPresent() && root.disk().equals(source.details().identity()))
+                .toList();
     }
 
     private static List<Root> inTimeline(List<Root> roots, int timeline) {
@@ -157,6 +173,7 @@ final class Baseline {
 
     boolean isFull() {
         return base.isEmpty()
+                && predecessor.isEmpty()
                 && checkpoint.map(start -> start.root.extension().full()).orElse(true);
     }
 
@@ -182,20 +199,26 @@ final class Baseline {
     BackupMap map() {
         BackupMap map = base.map(Start::map).orElseGet(BackupMap::new);
         trusted.ifPresent(start -> map.replaceBelow(firstBasePart(), start.map));
+        map.addMinLengths(unverified());
         return map;
     }
 
     /**
-     * The map of a checkpoint whose blocks must be compared before they are reused, or an empty
-     * one.
+     * The map of a checkpoint or a predecessor whose blocks must be compared before they are
+     * reused, or an empty one.
      */
     BackupMap unverified() {
-        return checkpoint.filter(_ -> trusted.isEmpty()).map(Start::map).orElseGet(BackupMap::new);
+        return checkpoint
+                .filter(_ -> trusted.isEmpty())
+                .or(() -> predecessor)
+                .map(Start::map)
+                .orElseGet(BackupMap::new);
     }
 
     /** The archived, missing or damaged packs of the base backup and of the checkpoint. */
     Set<String> unusable() {
-        return Stream.concat(base.stream(), checkpoint.stream())
+        return Stream.of(base, checkpoint, predecessor)
+                .flatMap(Optional::stream)
                 .flatMap(start -> start.unusable.stream())
                 .collect(Collectors.toSet());
     }

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides which backups have expired under a {@link BackupTask.Keep}. It deletes nothing itself.
@@ -25,21 +26,20 @@ record Expiry(
     private static final BackupTask.Keep NEWEST = BackupTask.Keep.newest(1);
 
     /**
-     * Returns the expired backups among {@code roots}, which must be sorted as in {@link Roots}.
-     * The retention applies to each volume and owner separately. A damaged backup is kept like any
-     * other, but does not count toward the retention's limits, so it never causes an intact backup
-     * to expire.
+     * Returns the expired backups of these chains. The retention applies to each chain and owner
+     * separately. A damaged backup is kept like any other, but does not count toward the
+     * retention's limits, so it never causes an intact backup to expire.
      *
      * @throws StorageException {@code INVALID} if the backups' times show that a clock was wrong
      */
-    List<Backup> of(List<Root> roots) {
+    List<Backup> of(List<Chain> chains) {
         List<Backup> expired = new ArrayList<>();
-        for (List<Root> group : Roots.byIdentity(roots)) {
-            List<Backup> backups = backups(group);
+        for (Chain chain : chains) {
+            List<Backup> backups = backups(chain.roots());
             checkTimes(backups);
             Set<Backup> kept = new HashSet<>();
-            for (List<Root> owned :
-                    group.stream().collect(Collectors.groupingBy(Root::owner)).values()) {
+            for (String owner : chain.roots().stream().map(Root::owner).distinct().toList()) {
+                Chain owned = chain.only(root -> root.owner().equals(owner));
                 kept.addAll(keptAfterChecks(owned));
                 kept.addAll(keptWithoutUnprotected(owned));
             }
@@ -50,10 +50,12 @@ record Expiry(
 
     /**
      * Returns what the schedule that has stored {@code made} may prune: its own backups, and those
-     * of removed schedules with the same owner.
+     * of removed schedules and of predecessors with the same owner.
      */
-    static List<Root> scopeAfter(Root made, List<Root> roots, Set<Long> existing) {
-        return roots.stream().filter(root -> mayPrune(made, root, existing)).toList();
+    static List<Chain> scopeAfter(Root made, Chain chain, Set<Long> existing) {
+        return Stream.of(chain.only(root -> mayPrune(made, root, existing)))
+                .filter(scope -> !scope.roots().isEmpty())
+                .toList();
     }
 
     private static boolean mayPrune(Root made, Root root, Set<Long> existing) {
@@ -61,8 +63,9 @@ record Expiry(
             return false;
         }
         long id = root.schedule().get().id();
-        return id == made.schedule().get().id()
-                || (!existing.contains(id)
+        boolean own = root.identity().equals(made.identity());
+        return (own && id == made.schedule().get().id())
+                || (!(own && existing.contains(id))
                         && Objects.equals(root.extension().owner(), made.extension().owner()));
     }
 
@@ -70,19 +73,19 @@ record Expiry(
      * The backups of an unprotected schedule may be a tenant's, so they displace none of the
      * operator's. They still expire as the operator adds newer ones.
      */
-    private Set<Backup> keptWithoutUnprotected(List<Root> roots) {
-        List<Root> others =
-                roots.stream().filter(root -> !root.records(BackupOwner.UNKNOWN)).toList();
-        return others.size() < roots.size()
-                        && others.stream().anyMatch(root -> root.records(BackupOwner.OPERATOR))
+    private Set<Backup> keptWithoutUnprotected(Chain chain) {
+        Chain others = chain.only(root -> !root.records(BackupOwner.UNKNOWN));
+        return others.roots().size() < chain.roots().size()
+                        && others.roots().stream()
+                                .anyMatch(root -> root.records(BackupOwner.OPERATOR))
                 ? keptAfterChecks(others)
                 : Set.of();
     }
 
-    private Set<Backup> keptAfterChecks(List<Root> roots) {
-        Set<Backup> kept = kept(roots);
-        while (!canReplaceTheOthers(kept, backups(roots))) {
-            kept = kept(roots);
+    private Set<Backup> keptAfterChecks(Chain chain) {
+        Set<Backup> kept = kept(chain);
+        while (!canReplaceTheOthers(kept, backups(chain.roots()))) {
+            kept = kept(chain);
         }
         return kept;
     }
@@ -95,12 +98,17 @@ record Expiry(
      * The backups of one volume to keep. They include the newest of each timeline, because the last
      * backup before a rollback of the cluster has data that no later one has.
      */
-    private Set<Backup> kept(List<Root> roots) {
+    private Set<Backup> kept(Chain chain) {
+        List<Root> roots = chain.roots();
         Set<Backup> kept = kept(retention, backups(roots));
         kept.addAll(kept(BackupTask.Keep.newest(retention.last()), onePerPeriod(roots)));
         roots.stream()
-                .collect(Collectors.groupingBy(root -> root.extension().timeline()))
+                .collect(
+                        Collectors.groupingBy(
+                                root -> List.of(root.identity(), root.extension().timeline())))
                 .values()
+                .stream()
+                .filter(timeline -> !chain.continued().contains(timeline.getLast()))
                 .forEach(timeline -> kept.addAll(kept(NEWEST, backups(timeline))));
         return kept;
     }
@@ -129,7 +137,7 @@ record Expiry(
         boolean damaged = true;
         while (damaged && kept.size() < backups.size()) {
             damaged = false;
-            for (Backup backup : RetentionRules.keep(rules, candidates)) {
+            for (Backup backup : RetentionRules.keep(rules, candidates, Backup::atMillis)) {
                 if (kept.add(backup) && !health.isIntact(backup)) {
                     candidates.remove(backup);
                     damaged = true;

@@ -75,7 +75,7 @@ final class MapUpdate implements AutoCloseable {
         leaves.add(() -> reuseEqualBlocks(prepare(changes, before)));
     }
 
-    /** Takes those of the blocks to upload that an interrupted backup has stored already. */
+    /** Takes those of the blocks to upload that another backup has stored already. */
     private Work reuseEqualBlocks(Work work) {
         BackupMap.Part part = unverified.parts().get(work.part);
         if (part == null || unusable.contains(part.place().pack())) {

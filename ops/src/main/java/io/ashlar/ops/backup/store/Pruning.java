@@ -39,7 +39,7 @@ final class Pruning {
      */
     Backups.Pruned prune(
             BackupTask.Keep retention,
-            Function<Roots, List<Root>> scope,
+            Function<Roots, List<Chain>> scope,
             Set<String> spared,
             boolean dryRun,
             Runnable accepted) {
@@ -92,7 +92,7 @@ final class Pruning {
     private Plan plan(
             Roots roots,
             BackupTask.Keep retention,
-            Function<Roots, List<Root>> scope,
+            Function<Roots, List<Chain>> scope,
             Set<String> spared) {
         if (roots.readable().isEmpty() && roots.unreadable().isEmpty()) {
             throw Roots.noBackup(store.volume());

@@ -44,7 +44,7 @@ public final class RecoveryKit {
 # credentials have changed, add --credentials FILE. Do not edit the fields below.
 # For encrypted volumes, add --master-key FILE to the second command, with the master key
 # of the new cluster. The old master key is not needed.
-# Then back up each volume once with 'ashlar backup create', and set its schedule again.
+# The new cluster takes over these backups and their schedules. For a rehearsal, add --trial.
 #
 # To get a raw image of a volume, without any cluster:
 #     ashlar backup list --kit KIT

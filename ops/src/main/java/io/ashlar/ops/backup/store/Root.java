@@ -14,11 +14,14 @@ import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.backup.store.BackupDetails.Schedule;
 import io.ashlar.ops.json.Json;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -82,6 +85,25 @@ record Root(Backup backup, Extension extension) {
                     .thenComparingLong(Root::sequence)
                     .thenComparing(Root::name);
 
+    /** Merges lists by time. The order within each list stays, because it depends on no clock. */
+    static List<Root> merge(Collection<List<Root>> lists) {
+        PriorityQueue<List<Root>> rests =
+                new PriorityQueue<>(
+                        Comparator.comparingLong(rest -> rest.getFirst().backup.atMillis()));
+        lists.stream()
+                .filter(list -> !list.isEmpty())
+                .forEach(list -> rests.add(List.copyOf(list)));
+        List<Root> merged = new ArrayList<>();
+        while (!rests.isEmpty()) {
+            List<Root> rest = rests.remove();
+            merged.add(rest.getFirst());
+            if (rest.size() > 1) {
+                rests.add(rest.subList(1, rest.size()));
+            }
+        }
+        return merged;
+    }
+
     static Identity identity(Backup backup) {
         return new Identity(backup.cluster(), backup.volumeId());
     }
@@ -107,15 +129,26 @@ record Root(Backup backup, Extension extension) {
         return owner.word().equals(extension.owner);
     }
 
+    /**
+     * Returns what the volume shares with those that replace it; empty if the cluster is unknown.
+     */
+    Optional<DiskIdentity> disk() {
+        return Optional.ofNullable(extension.volume)
+                .flatMap(SavedVolume::adopted)
+                .or(() ->
+                        Optional.of(backup.cluster())
+                                .filter(id -> !id.isEmpty())
+                                .map(id ->
+                                        new DiskIdentity(
+                                                ClusterId.parse(id),
+                                                new VolumeId(backup.volumeId()))));
+    }
+
     Backups.Original settings() {
         Optional<SavedVolume> saved = Optional.ofNullable(extension.volume);
-        Optional<DiskIdentity> own =
-                Optional.of(backup.cluster())
-                        .filter(id -> !id.isEmpty())
-                        .map(id ->
-                                new DiskIdentity(
-                                        ClusterId.parse(id), new VolumeId(backup.volumeId())));
+
         return new Backups.Original(
+                backup.volume(),
                 extension.blockBytes,
                 extension.labels,
                 VolumeSettings.parseSaved(saved.map(SavedVolume::settings).orElse(Map.of()))
@@ -124,7 +157,7 @@ record Root(Backup backup, Extension extension) {
                 saved.map(SavedVolume::schedules).orElse(List.of()).stream()
                         .map(SavedVolume.Schedule::toModel)
                         .toList(),
-                saved.flatMap(SavedVolume::adopted).or(() -> own),
+                disk(),
                 saved.filter(SavedVolume::usedByHosts).isPresent());
     }
 

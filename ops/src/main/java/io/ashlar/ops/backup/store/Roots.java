@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -217,9 +216,9 @@ record Roots(
             return readable;
         }
         Root newest = lasts.getLast();
-        Optional<DiskIdentity> disk = newest.settings().identity();
+        Optional<DiskIdentity> disk = newest.disk();
         if (disk.isPresent()
-                && lasts.stream().allMatch(root -> root.settings().identity().equals(disk))
+                && lasts.stream().allMatch(root -> root.disk().equals(disk))
                 && (clusters().size() == 1 || isOf(own, newest.backup().cluster()))) {
             return of(newest.identity());
         }
@@ -233,7 +232,7 @@ record Roots(
                                         .collect(Collectors.joining(", "))));
     }
 
-    static boolean isOf(Optional<ClusterId> own, String cluster) {
+    private static boolean isOf(Optional<ClusterId> own, String cluster) {
         return own.map(ClusterId::toString).equals(Optional.of(cluster));
     }
 
@@ -248,23 +247,11 @@ record Roots(
                                 : "cluster " + backup.cluster());
     }
 
-    /** Returns a copy without the readable backups of these clusters. */
-    Roots without(Set<String> clusters) {
-        return new Roots(
-                volume,
-                readable.stream()
-                        .filter(root -> !clusters.contains(root.backup().cluster()))
-                        .toList(),
-                unreadable,
-                listed,
-                labelled);
-    }
-
     /**
      * Returns the backups of the given cluster. If no cluster is given, all backups must be from
      * one cluster.
      */
-    List<Root> ofCluster(Optional<String> cluster, Consumer<String> warnings) {
+    List<Root> ofCluster(Optional<String> cluster) {
         Set<String> others = clusters();
         boolean found = cluster.map(others::remove).orElse(false);
         if (others.isEmpty() || (cluster.isEmpty() && others.size() == 1)) {
@@ -280,10 +267,7 @@ record Roots(
                                     cluster.isPresent() ? "another cluster" : "several clusters",
                                     ids));
         }
-        warnings.accept(
-                "the backups of '%s' from another cluster (%s) are left alone: prune them with --cluster ID"
-                        .formatted(volume, ids));
-        return without(others).readable;
+        return readable.stream().filter(root -> !others.contains(root.backup().cluster())).toList();
     }
 
     Optional<Root> named(String name) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param identity the adopted {@link DiskIdentity}; empty if the volume has its own
  * @param usedByHosts whether it was published to an NVMe host
  */
-record SavedVolume(
+public record SavedVolume(
         long extentBytes,
         Map<String, String> settings,
         String identity,
@@ -36,7 +36,7 @@ record SavedVolume(
      * @param store empty in a snapshot schedule
      * @param drillSeconds 0 if there are no periodic drills
      */
-    record Schedule(
+    public record Schedule(
             long everySeconds,
             long atSeconds,
             int keepSnapshots,
@@ -48,7 +48,7 @@ record SavedVolume(
             boolean shared,
             boolean restricted,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ScheduleCalendar calendar) {
-        static Schedule of(AppliedSchedule schedule) {
+        public static Schedule of(AppliedSchedule schedule) {
             ScheduleSettings settings = schedule.settings();
             BackupTask task = settings.backup().orElse(new BackupTask("", "", BackupTask.Keep.ALL));
             return new Schedule(
@@ -65,7 +65,7 @@ record SavedVolume(
                     settings.calendar().orElse(null));
         }
 
-        AppliedSchedule toModel() {
+        public AppliedSchedule toModel() {
             Recurrence recurrence = new Recurrence(new Period(everySeconds), atSeconds);
             ScheduleSettings settings =
                     store.isEmpty()

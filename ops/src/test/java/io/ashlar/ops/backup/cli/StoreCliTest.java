@@ -169,10 +169,7 @@ class StoreCliTest extends CommandRunner {
         fails(cluster.clusterId() + " (this cluster)", "backup restore-all --store " + store);
         fails(
                 "not restored: db",
-                "backup restore-all --mirrors 5 --store "
-                        + store
-                        + " --cluster "
-                        + cluster.clusterId());
+                "backup restore-all --mirrors 5 --store " + store + " --cluster " + new UUID(9, 9));
     }
 
     @Test

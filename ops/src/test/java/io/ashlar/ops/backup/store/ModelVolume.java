@@ -50,6 +50,14 @@ final class ModelVolume {
         this.id = id;
     }
 
+    /** A volume of another cluster that was restored from a snapshot of this one. */
+    static ModelVolume restored(ClusterId cluster, long id, Snapshot from) {
+        ModelVolume volume = new ModelVolume(cluster, id);
+        volume.blocks.putAll(from.blocks);
+        volume.seq = from.blocks.values().stream().mapToLong(Change::seq).max().orElse(0);
+        return volume;
+    }
+
     /** The same volume in a cluster that is later restored to this moment. */
     ModelVolume copy() {
         ModelVolume copy = new ModelVolume(cluster, id);
@@ -149,7 +157,13 @@ final class ModelVolume {
 
         @Override
         public BackupDetails details() {
-            return new BackupDetails(owner, schedule, known, List.of(), Optional.empty(), Map.of());
+            return new BackupDetails(
+                    owner,
+                    schedule,
+                    known,
+                    List.of(),
+                    settings.flatMap(SavedVolume::adopted),
+                    Map.of());
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.ashlar.ops.backup.store;
 
 import static io.ashlar.ops.testing.Failures.failureMessage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.id.ClusterId;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -53,13 +55,30 @@ class RestorePlanTest {
     }
 
     private RestorePlan plan(String prefix, Optional<ClusterId> cluster) {
-        return model.backups().planRestore(prefix, cluster.map(ClusterId::toString), NEW);
+        return model.backups()
+                .planRestore(
+                        new RestorePlan.Scope(
+                                prefix,
+                                Set.of(),
+                                cluster.map(ClusterId::toString),
+                                Optional.empty()),
+                        NEW);
+    }
+
+    private RestorePlan.Choice choice(String volume) {
+        return plan(volume, Optional.empty()).volumes().getFirst().choice();
+    }
+
+    private RestorePlan.Restorable restorable(String volume) {
+        return assertInstanceOf(RestorePlan.Restorable.class, choice(volume));
+    }
+
+    private String refusal(String volume) {
+        return assertInstanceOf(RestorePlan.Missing.class, choice(volume)).reason();
     }
 
     private List<String> chosen(String... volumes) {
-        return Stream.of(volumes)
-                .map(volume -> plan(volume, Optional.empty()).backupOf(volume).name())
-                .toList();
+        return Stream.of(volumes).map(volume -> restorable(volume).backup().name()).toList();
     }
 
     @Test
@@ -68,7 +87,7 @@ class RestorePlanTest {
         backUp("manual", 1, log);
 
         assertEquals(List.of("both", "both"), chosen("data", "log"));
-        assertContains(model.warnings.toString(), "log@manual is passed over");
+        assertContains(restorable("log").remark(), "log@manual is passed over");
     }
 
     @Test
@@ -100,7 +119,7 @@ class RestorePlanTest {
         backUp("first", 2, data);
         backUp("second", 2, log);
 
-        assertContains(failureMessage(() -> chosen("data")), "backup restore data@first");
+        assertContains(refusal("data"), "backup restore data@first");
     }
 
     @Test
@@ -109,7 +128,7 @@ class RestorePlanTest {
         backUp("two", 2, data, log);
 
         assertEquals(List.of("two", "two"), chosen("data", "log"));
-        assertContains(failureMessage(() -> chosen("index")), "backup restore index@three");
+        assertContains(refusal("index"), "backup restore index@three");
     }
 
     @Test
@@ -118,7 +137,7 @@ class RestorePlanTest {
         backUp("both", 2, data, log);
         backUp("manual", 1, log);
 
-        assertContains(failureMessage(() -> chosen("data")), "log@manual is later");
+        assertContains(refusal("data"), "log@manual is later");
     }
 
     @Test
@@ -128,7 +147,11 @@ class RestorePlanTest {
 
         assertContains(failureMessage(() -> plan("", Optional.empty())), "--cluster ID");
         assertContains(failureMessage(() -> plan("", Optional.of(NEW))), "no such backup");
-        assertEquals(List.of("data"), plan("", Optional.of(OLD)).volumes());
+        assertEquals(
+                List.of("data"),
+                plan("", Optional.of(OLD)).volumes().stream()
+                        .map(RestorePlan.Volume::name)
+                        .toList());
     }
 
     @Test
@@ -149,7 +172,7 @@ class RestorePlanTest {
         backUp("full", 1, data);
         backUp("empty", 1, volume(OLD, 7, "data"));
 
-        assertContains(failureMessage(() -> chosen("data")), "data@full");
+        assertContains(refusal("data"), "data@full");
     }
 
     private static void assertContains(String text, String part) {

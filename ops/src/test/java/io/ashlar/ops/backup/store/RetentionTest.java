@@ -41,7 +41,7 @@ class RetentionTest {
 
     private static List<String> kept(BackupTask.Keep retention, List<Backup> backups) {
         return backups.stream()
-                .filter(RetentionRules.keep(retention, backups)::contains)
+                .filter(RetentionRules.keep(retention, backups, Backup::atMillis)::contains)
                 .map(Backup::name)
                 .toList();
     }
@@ -80,8 +80,9 @@ class RetentionTest {
         List<Backup> left = new ArrayList<>();
         for (Backup backup : backups(500)) {
             left.add(backup);
-            left.retainAll(RetentionRules.keep(retention, left));
+            left.retainAll(RetentionRules.keep(retention, left, Backup::atMillis));
         }
-        assertEquals(RetentionRules.keep(retention, backups(500)), Set.copyOf(left));
+        assertEquals(
+                RetentionRules.keep(retention, backups(500), Backup::atMillis), Set.copyOf(left));
     }
 }

@@ -1,0 +1,80 @@
+package io.ashlar.ops.backup;
+
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.model.DiskIdentity;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.backup.store.BackupStoreAccess;
+import io.ashlar.ops.backup.store.Backups;
+import io.ashlar.ops.backup.store.ClusterRecord;
+import io.ashlar.ops.backup.store.ClusterRecords;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Lets promoted replicas continue the backups of their former primary, if that has a record in a
+ * store that this cluster knows too. They get its backup schedules for that store.
+ */
+public record PromotedBackups(
+        MetadataClient cluster,
+        ClusterState state,
+        BackupStoreAccess store,
+        Backups backups,
+        Consumer<String> warnings) {
+
+    /** Returns what {@link #takeOver} depends on, apart from the store. */
+    public static List<String> pending(ClusterState state) {
+        return state.promotions().stream().map(ClusterState.Promotion::id).toList();
+    }
+
+    /** Handles each promotion once, so that a schedule that the operator removes stays removed. */
+    public void takeOver() {
+        Map<String, Optional<ClusterRecords.Version>> records = new HashMap<>();
+        for (ClusterState.Promotion promotion : state.promotions()) {
+            records.computeIfAbsent(
+                            promotion.from(), from -> backups.records(from).at(Optional.empty()))
+                    .ifPresent(record ->
+                            backups.takeovers()
+                                    .oncePerPromotion(
+                                            state.id().toString(),
+                                            promotion.id(),
+                                            () -> takeOver(promotion, record)));
+        }
+    }
+
+    private void takeOver(ClusterState.Promotion promotion, ClusterRecords.Version record) {
+        Map<String, VolumeId> byDisk = new HashMap<>();
+        for (VolumeId volume : promotion.volumes()) {
+            DiskIdentity disk = state.disk(volume);
+            byDisk.put(disk.toString(), volume);
+            backups.takeovers()
+                    .takeOver(
+                            state.id().toString(),
+                            promotion.from(),
+                            disk,
+                            promotion.contentMillis(),
+                            state.atMillis());
+        }
+        Map<Long, VolumeRow> promoted = new HashMap<>();
+        for (ClusterRecord.Volume volume : record.content().volumes()) {
+            Optional.ofNullable(byDisk.get(volume.identity()))
+                    .flatMap(state::volume)
+                    .ifPresent(row -> promoted.put(volume.id(), row));
+        }
+        RestoredSchedules schedules =
+                new RestoredSchedules(cluster, record.store(), store, warnings);
+        for (ClusterRecord.Schedule schedule : record.content().schedules()) {
+            List<VolumeRow> volumes =
+                    schedule.volumes().stream()
+                            .flatMap(id -> Stream.ofNullable(promoted.get(id)))
+                            .toList();
+            if (!volumes.isEmpty() && schedule.settings().store().equals(record.store())) {
+                schedules.set(volumes, schedule.settings());
+            }
+        }
+    }
+}

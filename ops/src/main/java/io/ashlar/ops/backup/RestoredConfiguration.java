@@ -1,0 +1,301 @@
+package io.ashlar.ops.backup;
+
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.config.Period;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.AppliedSchedule;
+import io.ashlar.metadata.model.ClusterSettings;
+import io.ashlar.metadata.model.DeletionSettings;
+import io.ashlar.metadata.model.Labels;
+import io.ashlar.metadata.model.ReceiverRow;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.backup.store.BackupStoreAccess;
+import io.ashlar.ops.backup.store.Backups;
+import io.ashlar.ops.backup.store.ClusterRecord;
+import io.ashlar.ops.backup.store.ClusterRecords;
+import io.ashlar.ops.backup.store.RestorePlan;
+import io.ashlar.ops.backup.store.SavedVolume;
+import io.ashlar.ops.backup.store.StoreLocation;
+import io.ashlar.ops.cluster.ClusterAccess;
+import io.ashlar.ops.cluster.ReceiverSecrets;
+import io.ashlar.ops.cluster.Tokens;
+import io.ashlar.ops.report.Count;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Gives a cluster what a restore brings back besides the volumes: schedules, selectors, settings,
+ * tenants and receivers. It only adds what the cluster lacks, so it can be repeated.
+ */
+final class RestoredConfiguration {
+    private static final ClusterRecord.Settings DEFAULTS =
+            ClusterState.describe(ClusterSettings.DEFAULT, DeletionSettings.DEFAULT);
+
+    private final ClusterAccess cluster;
+    private final ClusterState before;
+    private final RestorePlan plan;
+    private final RestoredSchedules schedules;
+    private final String recordedStore;
+    private final boolean trial;
+
+    /** The record, unless it is this cluster's own, whose selectors and settings are current. */
+    private final Optional<ClusterRecord> foreign;
+
+    RestoredConfiguration(
+            ClusterAccess cluster,
+            ClusterState before,
+            RestorePlan plan,
+            BackupStoreAccess store,
+            boolean trial,
+            Consumer<String> warnings) {
+        this.cluster = cluster;
+        this.before = before;
+        this.plan = plan;
+        this.trial = trial;
+        this.recordedStore =
+                plan.record()
+                        .map(ClusterRecords.Version::store)
+                        .or(() -> StoreLocation.ifRecordable(store.location()))
+                        .orElse("");
+        this.schedules = new RestoredSchedules(cluster, recordedStore, store, warnings);
+        this.foreign =
+                plan.record()
+                        .map(ClusterRecords.Version::content)
+                        .filter(_ -> !plan.cluster().equals(before.id().toString()));
+    }
+
+    /** Says what will not come back. */
+    List<String> notes() {
+        List<String> notes = new ArrayList<>();
+        if (plan.record().isEmpty()) {
+            notes.add(
+                    "the store has no record of this cluster, so deleted volumes return, each volume has the name and settings of its backup, and selectors, tenants, receivers and the cluster's settings are unknown");
+        }
+        if (trial) {
+            notes.add(
+                    "this is a trial: the backups are not taken over, and backup schedules, tenants and receivers are left out");
+        }
+        foreign.filter(_ -> !trial).ifPresent(record -> addNotes(record, notes));
+        return notes;
+    }
+
+    private void addNotes(ClusterRecord record, List<String> notes) {
+        Stream.concat(
+                        record.schedules().stream().map(ClusterRecord.Schedule::settings),
+                        record.selectors().stream().map(ClusterRecord.Selector::settings))
+                .filter(schedules::usesOtherStore)
+                .map(SavedVolume.Schedule::store)
+                .distinct()
+                .forEach(store ->
+                        notes.add(
+                                "the schedules for the store at %s are left out: add that store, and repeat this command with it"
+                                        .formatted(store)));
+        record.tenants().stream()
+                .filter(tenant -> tenant.hash().isEmpty())
+                .forEach(tenant ->
+                        notes.add(
+                                "token '%s' is left out, because the store has no key or the token may have been revoked: it had the prefix '%s', and quotas of %s and %s"
+                                        .formatted(
+                                                tenant.name(),
+                                                tenant.prefix(),
+                                                new ByteSize(tenant.quota().bytes()),
+                                                Count.of(tenant.quota().volumes(), "volume"))));
+        record.receivers().stream()
+                .filter(receiver -> receiver.settings().isEmpty())
+                .forEach(receiver ->
+                        notes.add(
+                                "receiver '%s' (%s, %s) is left out, because a store without a key holds no secrets: use 'ashlar notify add'"
+                                        .formatted(
+                                                receiver.name(),
+                                                receiver.kind(),
+                                                receiver.target())));
+        if (!record.replicationGroups().isEmpty()) {
+            notes.add(
+                    "replication is left out: set it up again for "
+                            + Count.names(record.replicationGroups(), "group"));
+        }
+    }
+
+    /**
+     * Returns the schedules that the restore of a single volume must handle. Without a record,
+     * those are the ones that {@link #apply} cannot set.
+     */
+    List<AppliedSchedule> leftToVolume(Backups.Original saved) {
+        return plan.record().isPresent() && foreign.isPresent()
+                ? List.of()
+                : saved.schedules().stream().filter(row -> !isSetLater(row)).toList();
+    }
+
+    private boolean isSetLater(AppliedSchedule row) {
+        return !row.derived()
+                && row.settings()
+                        .backup()
+                        .filter(task -> task.store().equals(recordedStore))
+                        .isPresent();
+    }
+
+    /**
+     * Returns the recorded schedules. For a volume that the record lacks, they are those of its
+     * backup, and the volumes of one instant share theirs.
+     */
+    private List<ClusterRecord.Schedule> allSchedules() {
+        List<ClusterRecord.Schedule> all =
+                new ArrayList<>(foreign.map(ClusterRecord::schedules).orElse(List.of()));
+        Set<Long> recorded =
+                foreign.stream()
+                        .flatMap(record -> record.volumes().stream())
+                        .map(ClusterRecord.Volume::id)
+                        .collect(Collectors.toSet());
+        Map<List<Object>, ClusterRecord.Schedule> saved = new LinkedHashMap<>();
+        for (RestorePlan.Volume volume : plan.volumes()) {
+            if (volume.choice() instanceof RestorePlan.Restorable(var backup, var original, _)
+                    && !recorded.contains(volume.id())) {
+                for (AppliedSchedule row : original.schedules()) {
+                    if (isSetLater(row)) {
+                        saved.computeIfAbsent(
+                                        List.of(
+                                                row,
+                                                row.shared() ? backup.atMillis() : volume.id()),
+                                        _ ->
+                                                new ClusterRecord.Schedule(
+                                                        new ArrayList<>(),
+                                                        SavedVolume.Schedule.of(row)))
+                                .volumes()
+                                .add(volume.id());
+                    }
+                }
+            }
+        }
+        all.addAll(saved.values());
+        return all;
+    }
+
+    /**
+     * Sets everything.
+     *
+     * @param restored the volumes that are complete, by their ids in the plan
+     * @param missing the ids of those that should be, but are not. Their schedules wait, because a
+     *     run for the other volumes could prune the instant that they share
+     * @param attempt runs a step, which it is given with its subject
+     */
+    void apply(
+            Map<Long, VolumeRow> restored,
+            Set<Long> missing,
+            BiConsumer<String, Runnable> attempt) {
+        for (ClusterRecord.Schedule schedule : allSchedules()) {
+            List<VolumeRow> volumes =
+                    schedule.volumes().stream()
+                            .flatMap(id -> Stream.ofNullable(restored.get(id)))
+                            .toList();
+            if (!volumes.isEmpty()
+                    && !schedule.settings().derived()
+                    && isWanted(schedule.settings())
+                    && schedule.volumes().stream().noneMatch(missing::contains)) {
+                attempt.accept(
+                        "a schedule of " + volumes.getFirst().name(),
+                        () -> schedules.set(volumes, schedule.settings()));
+            }
+        }
+        foreign.ifPresent(record -> apply(record, attempt));
+    }
+
+    private boolean isWanted(SavedVolume.Schedule schedule) {
+        return schedule.store().isEmpty() || !(trial || schedules.usesOtherStore(schedule));
+    }
+
+    private void apply(ClusterRecord record, BiConsumer<String, Runnable> attempt) {
+        for (ClusterRecord.Selector selector : record.selectors()) {
+            if (isWanted(selector.settings())) {
+                attempt.accept(
+                        "the selector " + Labels.text(selector.labels()),
+                        () -> schedules.set(selector));
+            }
+        }
+        if (trial) {
+            return;
+        }
+        attempt.accept("the cluster's settings", () -> configure(record.settings()));
+        for (ClusterRecord.Tenant tenant : record.tenants()) {
+            attempt.accept("token " + tenant.name(), () -> add(tenant));
+        }
+        for (ClusterRecord.Receiver receiver : record.receivers()) {
+            attempt.accept("receiver " + receiver.name(), () -> add(receiver));
+        }
+    }
+
+    /** A value that the operator has already changed in this cluster stays. */
+    private void configure(ClusterRecord.Settings saved) {
+        ClusterSettings settings =
+                new ClusterSettings(
+                        merged(saved, ClusterRecord.Settings::copyBytesPerSecond),
+                        Duration.ofSeconds(
+                                merged(saved, ClusterRecord.Settings::repairAfterSeconds)));
+        DeletionSettings deletion =
+                DeletionSettings.of(
+                        Optional.of(merged(saved, ClusterRecord.Settings::undeleteSeconds))
+                                .filter(seconds -> seconds > 0)
+                                .map(Period::new),
+                        merged(saved, ClusterRecord.Settings::deleteSnapshotsForSpace));
+        if (!ClusterState.describe(settings, deletion).equals(before.record().settings())) {
+            cluster.submit(new Command.Configure(settings), Answer.class);
+            cluster.submit(new Command.ConfigureDeletion(deletion), Answer.class);
+        }
+    }
+
+    private <T> T merged(
+            ClusterRecord.Settings saved, Function<ClusterRecord.Settings, T> setting) {
+        T current = setting.apply(before.record().settings());
+        return current.equals(setting.apply(DEFAULTS)) ? setting.apply(saved) : current;
+    }
+
+    private void add(ClusterRecord.Tenant tenant) {
+        boolean renews = tenant.expiresAtMillis() == 0;
+        long lifetime =
+                renews ? tenant.lifetimeMillis() : tenant.expiresAtMillis() - before.atMillis();
+        if (tenant.hash().isEmpty()
+                || lifetime <= 0
+                || before.record().tenants().stream()
+                        .anyMatch(own -> own.name().equals(tenant.name()))) {
+            return;
+        }
+        cluster.submit(
+                new Command.CreateToken(
+                        tenant.name(),
+                        tenant.hash(),
+                        tenant.role(),
+                        tenant.prefix(),
+                        tenant.quota(),
+                        Duration.ofMillis(lifetime),
+                        tenant.storage()),
+                Answer.Tokens.class);
+        if (renews) {
+            new Tokens(cluster).renew(tenant.name(), /* force= */ true);
+        }
+    }
+
+    private void add(ClusterRecord.Receiver receiver) {
+        if (!receiver.settings().isEmpty()
+                && before.record().receivers().stream()
+                        .noneMatch(own -> own.name().equals(receiver.name()))) {
+            ReceiverRow row =
+                    ReceiverSecrets.newRow(
+                            receiver.name(),
+                            receiver.kind(),
+                            receiver.target(),
+                            receiver.settings(),
+                            cluster.sealingKey());
+            cluster.submit(new Command.AddReceiver(row), Answer.class);
+        }
+    }
+}
