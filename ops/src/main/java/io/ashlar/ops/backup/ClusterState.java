@@ -1,6 +1,7 @@
 package io.ashlar.ops.backup;
 
 import io.ashlar.common.config.Period;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ObjectNames;
 import io.ashlar.common.id.VolumeId;
@@ -71,6 +72,8 @@ public final class ClusterState {
     private final Set<Long> derived = new HashSet<>();
     private final List<SelectorRow> selectors = new ArrayList<>();
     private final List<ReceiverRow> receivers = new ArrayList<>();
+    private final Set<VolumeId> backedUp = new HashSet<>();
+    private final Set<String> usedStores = new HashSet<>();
     private final List<StoreRow> stores = new ArrayList<>();
     private final List<ReplicationRow> groups = new ArrayList<>();
     private final Map<String, String> remotes = new HashMap<>();
@@ -108,6 +111,10 @@ public final class ClusterState {
                     row.assignments().forEach(assignment -> derived.add(assignment.schedule()));
             case TableRow.Selector(var row) -> selectors.add(row);
             case TableRow.Receiver(var row) -> receivers.add(row);
+            case TableRow.Backup(var row) -> {
+                backedUp.add(row.volume());
+                row.inEachStore().forEach(backup -> usedStores.add(backup.store()));
+            }
             case TableRow.Store(var row) -> stores.add(row);
             case TableRow.Replication(var row) -> groups.add(row);
             case TableRow.Remote(var row) -> remotes.put(row.name(), row.cluster());
@@ -125,15 +132,7 @@ public final class ClusterState {
                         .filter(token -> token.metered() && token.role() != Role.REPLICATION)
                         .map(ClusterState::describe)
                         .toList(),
-                receivers.stream()
-                        .map(row ->
-                                new ClusterRecord.Receiver(
-                                        row.name(),
-                                        row.kind(),
-                                        row.target(),
-                                        ReceiverSecrets.settings(row, access::sealingKey)
-                                                .orElse("")))
-                        .toList(),
+                receivers.stream().map(row -> describe(row, access)).toList(),
                 groups.stream().map(ReplicationRow::name).toList());
     }
 
@@ -152,7 +151,8 @@ public final class ClusterState {
                 disk(row.id()).toString(),
                 VolumeSettings.of(row, settings.getOrDefault(row.id(), Map.of())).toSaved(),
                 Labels.ofUsers(row.labels()),
-                isReplica(row));
+                isReplica(row),
+                backedUp.contains(row.id()));
     }
 
     static boolean isReplica(VolumeRow row) {
@@ -178,6 +178,17 @@ public final class ClusterState {
         return new ClusterRecord.Selector(
                 row.labels(),
                 SavedVolume.Schedule.of(new AppliedSchedule(row.settings(), false, false, true)));
+    }
+
+    /** A secret that cannot be unsealed must not keep the rest from being recorded. */
+    private static ClusterRecord.Receiver describe(ReceiverRow row, ClusterAccess access) {
+        String secret;
+        try {
+            secret = ReceiverSecrets.settings(row, access::sealingKey).orElse("");
+        } catch (StorageException _) {
+            secret = "";
+        }
+        return new ClusterRecord.Receiver(row.name(), row.kind(), row.target(), secret);
     }
 
     private static ClusterRecord.Tenant describe(TokenRow token) {
@@ -236,10 +247,23 @@ public final class ClusterState {
                         new Promotion(
                                 row.id() + "-" + row.state().generation(),
                                 remotes.getOrDefault(row.remote(), ""),
-                                row.status().syncedMillis(),
+                                promotedMillis(row),
                                 row.volumes()))
                 .filter(promotion -> !promotion.from.isEmpty())
                 .toList();
+    }
+
+    /**
+     * Once the former primary has rejoined, the status no longer shows what was promoted by force.
+     */
+    private static long promotedMillis(ReplicationRow row) {
+        boolean rejoined = row.status().peerRole().filter(role -> !role.offers()).isPresent();
+        return row.state().forced() && rejoined ? 0 : row.status().syncedMillis();
+    }
+
+    /** Whether the last backup of a volume is in this store. */
+    public boolean hasBackupsIn(BackupStoreAccess store) {
+        return usedStores.contains(store.location());
     }
 
     /**
@@ -248,8 +272,15 @@ public final class ClusterState {
      * @return false if the store has a later version
      */
     public boolean saveTo(Backups backups, BackupStoreAccess store) {
-        String location = StoreLocation.ifRecordable(store.location()).orElse("");
-        return backups.records(id().toString())
-                .save(new ClusterRecords.Version(atMillis(), location, record));
+        ClusterRecords records = backups.records(id().toString());
+        String given = StoreLocation.ifRecordable(store.location()).orElse("unknown");
+        // A command can reach the store under another path than the schedules.
+        String location =
+                stores().stream().anyMatch(known -> known.location().equals(given))
+                        ? given
+                        : records.at(Optional.empty())
+                                .map(ClusterRecords.Version::store)
+                                .orElse(given);
+        return records.save(new ClusterRecords.Version(atMillis(), location, record));
     }
 }

@@ -55,7 +55,7 @@ record InstantRestore(
      * @param job the same for all attempts of a job; empty for a command
      */
     void run(String name, Optional<UUID> job, long minimumBytes, RestoreOptions wanted) {
-        UUID request = job.orElseGet(() -> commandId(source));
+        UUID request = job.orElseGet(() -> commandId(source.name(), source.version()));
         var _ = StoreLocation.of(store.location()); // refuses a location that cannot be recorded
         Optional<VolumeRow> existing = cluster.findVolume(name);
         if (existing.filter(volume -> BackupRestore.hasRestored(request, volume)).isPresent()) {
@@ -108,7 +108,12 @@ record InstantRestore(
                                 new Command.IfMatch(
                                         volume.name(),
                                         List.of(VolumeVersion.of(volume).tag()),
-                                        markRestored(volume, pending(row.source()))),
+                                        markRestored(
+                                                volume,
+                                                PENDING
+                                                        + commandId(
+                                                                row.source().name(),
+                                                                row.source().version()))),
                                 Answer.Volume.class));
     }
 
@@ -117,15 +122,16 @@ record InstantRestore(
                 volume.name(), Map.of(Labels.RESTORED_BY, by), Set.of(Labels.RESTORING));
     }
 
-    private static String pending(RewriteSource source) {
-        return PENDING + commandId(source);
+    /** Whether a volume has the data of this backup, but its restore must be repeated. */
+    static boolean isPending(Backup backup, VolumeRow volume) {
+        return (PENDING + commandId(backup.fullName(), Backups.version(backup)))
+                .equals(volume.labels().get(Labels.RESTORED_BY));
     }
 
     /** Lets a repeated command recognize its volume after the copy has ended. */
-    private static UUID commandId(RewriteSource source) {
+    private static UUID commandId(String backup, String version) {
         return UUID.nameUUIDFromBytes(
-                ("instant " + source.name() + " " + source.version())
-                        .getBytes(StandardCharsets.UTF_8));
+                ("instant " + backup + " " + version).getBytes(StandardCharsets.UTF_8));
     }
 
     private void warnUnlessHeld(VolumeRow volume) {
@@ -147,7 +153,7 @@ record InstantRestore(
 
     private boolean isInterrupted(VolumeRow volume, UUID request) {
         return BackupRestore.isRestoring(request, volume)
-                || pending(source).equals(volume.labels().get(Labels.RESTORED_BY))
+                || isPending(backup, volume)
                 || (volume.labels().containsKey(Labels.RESTORING)
                         && new VolumeSources(cluster)
                                 .find(volume.id())

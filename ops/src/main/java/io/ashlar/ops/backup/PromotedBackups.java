@@ -31,7 +31,7 @@ public record PromotedBackups(
         return state.promotions().stream().map(ClusterState.Promotion::id).toList();
     }
 
-    /** Handles each promotion once, so that a schedule that the operator removes stays removed. */
+    /** Handles each promotion once. */
     public void takeOver() {
         Map<String, Optional<ClusterRecords.Version>> records = new HashMap<>();
         for (ClusterState.Promotion promotion : state.promotions()) {
@@ -39,14 +39,14 @@ public record PromotedBackups(
                             promotion.from(), from -> backups.records(from).at(Optional.empty()))
                     .ifPresent(record ->
                             backups.takeovers()
-                                    .oncePerPromotion(
+                                    .once(
                                             state.id().toString(),
-                                            promotion.id(),
+                                            "promotion-" + promotion.id(),
                                             () -> takeOver(promotion, record)));
         }
     }
 
-    private void takeOver(ClusterState.Promotion promotion, ClusterRecords.Version record) {
+    private boolean takeOver(ClusterState.Promotion promotion, ClusterRecords.Version record) {
         Map<String, VolumeId> byDisk = new HashMap<>();
         for (VolumeId volume : promotion.volumes()) {
             DiskIdentity disk = state.disk(volume);
@@ -54,6 +54,7 @@ public record PromotedBackups(
             backups.takeovers()
                     .takeOver(
                             state.id().toString(),
+                            volume,
                             promotion.from(),
                             disk,
                             promotion.contentMillis(),
@@ -76,5 +77,6 @@ public record PromotedBackups(
                 schedules.set(volumes, schedule.settings());
             }
         }
+        return true;
     }
 }

@@ -17,6 +17,7 @@ import io.ashlar.ops.backup.store.ClusterRecords;
 import io.ashlar.ops.backup.store.RestorePlan;
 import io.ashlar.ops.backup.store.SavedVolume;
 import io.ashlar.ops.backup.store.StoreLocation;
+import io.ashlar.ops.backup.store.Takeovers;
 import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.cluster.ReceiverSecrets;
 import io.ashlar.ops.cluster.Tokens;
@@ -28,7 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -47,7 +49,11 @@ final class RestoredConfiguration {
     private final RestorePlan plan;
     private final RestoredSchedules schedules;
     private final String recordedStore;
-    private final boolean trial;
+    private final StoreRestore.Options options;
+    private final Consumer<String> warnings;
+
+    /** The volumes that this cluster has besides those of the plan, which must not be affected. */
+    private final List<VolumeRow> others;
 
     /** The record, unless it is this cluster's own, whose selectors and settings are current. */
     private final Optional<ClusterRecord> foreign;
@@ -57,12 +63,15 @@ final class RestoredConfiguration {
             ClusterState before,
             RestorePlan plan,
             BackupStoreAccess store,
-            boolean trial,
+            StoreRestore.Options options,
+            List<VolumeRow> others,
             Consumer<String> warnings) {
         this.cluster = cluster;
         this.before = before;
         this.plan = plan;
-        this.trial = trial;
+        this.options = options;
+        this.others = others;
+        this.warnings = warnings;
         this.recordedStore =
                 plan.record()
                         .map(ClusterRecords.Version::store)
@@ -82,15 +91,45 @@ final class RestoredConfiguration {
             notes.add(
                     "the store has no record of this cluster, so deleted volumes return, each volume has the name and settings of its backup, and selectors, tenants, receivers and the cluster's settings are unknown");
         }
-        if (trial) {
+        if (options.trial()) {
             notes.add(
                     "this is a trial: the backups are not taken over, and backup schedules, tenants and receivers are left out");
         }
-        foreign.filter(_ -> !trial).ifPresent(record -> addNotes(record, notes));
+        if (foreign.isPresent() && !isWhole()) {
+            notes.add(
+                    "with --prefix, the selectors, tenants, receivers and the cluster's settings are left out");
+        }
+        foreign.filter(_ -> !options.trial() && isWhole())
+                .ifPresent(record -> addNotes(record, notes));
         return notes;
     }
 
+    private boolean isWhole() {
+        return options.scope().prefix().isEmpty();
+    }
+
+    private boolean affectsOthers(ClusterRecord.Selector selector) {
+        return others.stream()
+                .anyMatch(row -> row.labels().entrySet().containsAll(selector.labels().entrySet()));
+    }
+
+    private boolean isWithheld(ClusterRecord.Tenant tenant) {
+        return tenant.hash().isEmpty()
+                || others.stream().anyMatch(row -> row.name().startsWith(tenant.prefix()));
+    }
+
     private void addNotes(ClusterRecord record, List<String> notes) {
+        notes.add(
+                "the record has %s, %s, %s and %s"
+                        .formatted(
+                                Count.of(record.schedules().size(), "schedule"),
+                                Count.of(record.selectors().size(), "selector"),
+                                Count.of(record.tenants().size(), "token"),
+                                Count.of(record.receivers().size(), "receiver")));
+        if (!others.isEmpty()) {
+            notes.add(
+                    "this cluster has other volumes, so it keeps its settings, and gets no selector or token that would apply to them");
+        }
         Stream.concat(
                         record.schedules().stream().map(ClusterRecord.Schedule::settings),
                         record.selectors().stream().map(ClusterRecord.Selector::settings))
@@ -102,10 +141,10 @@ final class RestoredConfiguration {
                                 "the schedules for the store at %s are left out: add that store, and repeat this command with it"
                                         .formatted(store)));
         record.tenants().stream()
-                .filter(tenant -> tenant.hash().isEmpty())
+                .filter(this::isWithheld)
                 .forEach(tenant ->
                         notes.add(
-                                "token '%s' is left out, because the store has no key or the token may have been revoked: it had the prefix '%s', and quotas of %s and %s"
+                                "token '%s' is left out, because the store has no key, or the token may have been revoked or covers other volumes: it had the prefix '%s', and quotas of %s and %s"
                                         .formatted(
                                                 tenant.name(),
                                                 tenant.prefix(),
@@ -115,7 +154,7 @@ final class RestoredConfiguration {
                 .filter(receiver -> receiver.settings().isEmpty())
                 .forEach(receiver ->
                         notes.add(
-                                "receiver '%s' (%s, %s) is left out, because a store without a key holds no secrets: use 'ashlar notify add'"
+                                "receiver '%s' (%s, %s) is left out, because the record lacks its secrets, as in any store without a key: use 'ashlar notify add'"
                                         .formatted(
                                                 receiver.name(),
                                                 receiver.kind(),
@@ -132,7 +171,7 @@ final class RestoredConfiguration {
      * those are the ones that {@link #apply} cannot set.
      */
     List<AppliedSchedule> leftToVolume(Backups.Original saved) {
-        return plan.record().isPresent() && foreign.isPresent()
+        return foreign.isPresent()
                 ? List.of()
                 : saved.schedules().stream().filter(row -> !isSetLater(row)).toList();
     }
@@ -185,53 +224,94 @@ final class RestoredConfiguration {
      * Sets everything.
      *
      * @param restored the volumes that are complete, by their ids in the plan
-     * @param missing the ids of those that should be, but are not. Their schedules wait, because a
-     *     run for the other volumes could prune the instant that they share
-     * @param attempt runs a step, which it is given with its subject
+     * @param attempt runs a step, which it is given with its subject, and returns whether it
+     *     succeeds
      */
     void apply(
             Map<Long, VolumeRow> restored,
-            Set<Long> missing,
-            BiConsumer<String, Runnable> attempt) {
+            Takeovers takeovers,
+            BiPredicate<String, Runnable> attempt) {
+        List<ClusterRecord.Selector> selectors =
+                foreign
+                        .filter(_ -> isWhole())
+                        .map(ClusterRecord::selectors)
+                        .orElse(List.of())
+                        .stream()
+                        .filter(selector ->
+                                isWanted(selector.settings()) && !affectsOthers(selector))
+                        .toList();
+        Set<Long> leftOut =
+                plan.volumes().stream()
+                        .filter(volume -> volume.choice() instanceof RestorePlan.LeftOut)
+                        .map(RestorePlan.Volume::id)
+                        .collect(Collectors.toSet());
         for (ClusterRecord.Schedule schedule : allSchedules()) {
+            List<Long> ids =
+                    schedule.volumes().stream().filter(id -> !leftOut.contains(id)).toList();
             List<VolumeRow> volumes =
-                    schedule.volumes().stream()
-                            .flatMap(id -> Stream.ofNullable(restored.get(id)))
-                            .toList();
-            if (!volumes.isEmpty()
-                    && !schedule.settings().derived()
-                    && isWanted(schedule.settings())
-                    && schedule.volumes().stream().noneMatch(missing::contains)) {
-                attempt.accept(
-                        "a schedule of " + volumes.getFirst().name(),
-                        () -> schedules.set(volumes, schedule.settings()));
+                    ids.stream().flatMap(id -> Stream.ofNullable(restored.get(id))).toList();
+            if (volumes.isEmpty()
+                    || !isWanted(schedule.settings())
+                    || isGivenBy(selectors, schedule, volumes.getFirst())) {
+                continue;
+            }
+            String subject = "a schedule of " + volumes.getFirst().name();
+            if (volumes.size() == ids.size()) {
+                var _ = attempt.test(subject, () -> schedules.set(volumes, schedule.settings()));
+            } else { // a run for these volumes could prune the instant that they share with the
+                // others
+                warnings.accept(subject + " is not set until its other volumes are restored too");
             }
         }
-        foreign.ifPresent(record -> apply(record, attempt));
+
+        Map<String, Runnable> steps = new LinkedHashMap<>();
+        selectors.forEach(each ->
+                steps.put(
+                        "the selector %s for %s"
+                                .formatted(Labels.text(each.labels()), purpose(each.settings())),
+                        () -> schedules.set(each)));
+        BooleanSupplier runAll =
+                () ->
+                        steps.entrySet().stream()
+                                .filter(step -> !attempt.test(step.getKey(), step.getValue()))
+                                .toList()
+                                .isEmpty();
+        if (options.trial()) {
+            var _ = runAll.getAsBoolean();
+        } else if (foreign.isPresent() && isWhole()) {
+            addSteps(foreign.get(), steps);
+            takeovers.once(before.id().toString(), "configuration-" + plan.cluster(), runAll);
+        }
     }
 
     private boolean isWanted(SavedVolume.Schedule schedule) {
-        return schedule.store().isEmpty() || !(trial || schedules.usesOtherStore(schedule));
+        return schedule.store().isEmpty()
+                || !(options.trial() || schedules.usesOtherStore(schedule));
     }
 
-    private void apply(ClusterRecord record, BiConsumer<String, Runnable> attempt) {
-        for (ClusterRecord.Selector selector : record.selectors()) {
-            if (isWanted(selector.settings())) {
-                attempt.accept(
-                        "the selector " + Labels.text(selector.labels()),
-                        () -> schedules.set(selector));
-            }
+    /** A derived schedule becomes the volume's own if its selector is left out. */
+    private static boolean isGivenBy(
+            List<ClusterRecord.Selector> selectors,
+            ClusterRecord.Schedule schedule,
+            VolumeRow volume) {
+        return schedule.settings().derived()
+                && selectors.stream()
+                        .filter(each ->
+                                purpose(each.settings()).equals(purpose(schedule.settings())))
+                        .anyMatch(each ->
+                                volume.labels().entrySet().containsAll(each.labels().entrySet()));
+    }
+
+    private static String purpose(SavedVolume.Schedule saved) {
+        return saved.toModel().settings().purpose();
+    }
+
+    private void addSteps(ClusterRecord record, Map<String, Runnable> steps) {
+        if (others.isEmpty()) {
+            steps.put("the cluster's settings", () -> configure(record.settings()));
         }
-        if (trial) {
-            return;
-        }
-        attempt.accept("the cluster's settings", () -> configure(record.settings()));
-        for (ClusterRecord.Tenant tenant : record.tenants()) {
-            attempt.accept("token " + tenant.name(), () -> add(tenant));
-        }
-        for (ClusterRecord.Receiver receiver : record.receivers()) {
-            attempt.accept("receiver " + receiver.name(), () -> add(receiver));
-        }
+        record.tenants().forEach(each -> steps.put("token " + each.name(), () -> add(each)));
+        record.receivers().forEach(each -> steps.put("receiver " + each.name(), () -> add(each)));
     }
 
     /** A value that the operator has already changed in this cluster stays. */
@@ -263,7 +343,7 @@ final class RestoredConfiguration {
         boolean renews = tenant.expiresAtMillis() == 0;
         long lifetime =
                 renews ? tenant.lifetimeMillis() : tenant.expiresAtMillis() - before.atMillis();
-        if (tenant.hash().isEmpty()
+        if (isWithheld(tenant)
                 || lifetime <= 0
                 || before.record().tenants().stream()
                         .anyMatch(own -> own.name().equals(tenant.name()))) {

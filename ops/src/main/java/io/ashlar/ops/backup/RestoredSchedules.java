@@ -6,6 +6,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.backup.store.BackupStoreAccess;
 import io.ashlar.ops.backup.store.ClusterRecord;
 import io.ashlar.ops.backup.store.SavedVolume;
+import io.ashlar.ops.report.Count;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -33,21 +34,33 @@ record RestoredSchedules(
         return saved.toModel().settings().withBackup(task -> store.task(task.keep()));
     }
 
-    /** Gives these volumes one schedule, unless one of them has its own for that purpose. */
+    /** Gives one schedule to those of these volumes that lack their own for that purpose. */
     void set(List<VolumeRow> volumes, SavedVolume.Schedule saved) {
         ScheduleSettings settings = settings(saved);
-        boolean exists =
+        List<String> lacking =
                 volumes.stream()
-                        .flatMap(volume -> cluster.schedulesOf(volume.id()).stream())
-                        .filter(row -> saved.derived() || !row.derived())
-                        .anyMatch(row -> row.settings().purpose().equals(settings.purpose()));
-        if (!exists) {
-            new Schedules(cluster, settings.kind())
-                    .set(
-                            volumes.stream().map(VolumeRow::name).toList(),
-                            settings,
-                            saved.restricted() || saved.derived(),
-                            warnings);
+                        .filter(volume ->
+                                cluster.schedulesOf(volume.id()).stream()
+                                        .filter(row -> saved.derived() || !row.derived())
+                                        .noneMatch(row ->
+                                                row.settings()
+                                                        .purpose()
+                                                        .equals(settings.purpose())))
+                        .map(VolumeRow::name)
+                        .toList();
+        if (lacking.isEmpty()) {
+            return;
+        }
+        new Schedules(cluster, settings.kind())
+                .set(lacking, settings, saved.restricted() || saved.derived(), warnings);
+        if (lacking.size() < volumes.size()) {
+            warnings.accept(
+                    "the %s of %s are no longer at one instant, because some of these volumes have another schedule"
+                            .formatted(
+                                    settings.purpose(),
+                                    Count.names(
+                                            volumes.stream().map(VolumeRow::name).toList(),
+                                            "volume")));
         }
     }
 

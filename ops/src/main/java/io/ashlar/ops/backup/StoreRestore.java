@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup;
 
+import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.DiskIdentity;
@@ -20,13 +21,12 @@ import io.ashlar.ops.report.Count;
 import io.ashlar.ops.report.Times;
 import io.ashlar.ops.volume.RewriteRequest;
 import io.ashlar.ops.volume.VolumeCreation;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,7 +78,7 @@ public final class StoreRestore {
     private final RestoredConfiguration configuration;
 
     private final List<Pending> pending = new ArrayList<>();
-    private final List<String> taken = new ArrayList<>();
+    private final Map<String, String> conflicts = new TreeMap<>();
     private final List<OmittedVolume> leftOut = new ArrayList<>();
     private final Map<RestorePlan.Volume, VolumeRow> complete = new LinkedHashMap<>();
     private final List<String> existing = new ArrayList<>();
@@ -99,13 +99,14 @@ public final class StoreRestore {
         this.before = ClusterState.read(cluster);
         this.plan = backups.planRestore(options.scope, before.id());
         this.space = new RestoreSpace(cluster);
-        this.configuration =
-                new RestoredConfiguration(cluster, before, plan, store, options.trial, warnings);
+
         if (plan.volumes().isEmpty()) {
             throw new StorageException(ErrorCode.NOT_FOUND, nothingFound(options.scope));
         }
         plan.warnings().forEach(warnings);
-        classify();
+        List<VolumeRow> others = classify();
+        this.configuration =
+                new RestoredConfiguration(cluster, before, plan, store, options, others, warnings);
     }
 
     private static String nothingFound(RestorePlan.Scope scope) {
@@ -116,7 +117,11 @@ public final class StoreRestore {
                 + scope.at().map(time -> " until " + time).orElse("");
     }
 
-    private void classify() {
+    /**
+     * Compares the plan with the volumes that exist, and returns those that it does not concern.
+     */
+    private List<VolumeRow> classify() {
+        Set<VolumeRow> others = new LinkedHashSet<>(before.volumes());
         Map<String, VolumeRow> byName = new HashMap<>();
         Map<DiskIdentity, VolumeRow> byDisk = new HashMap<>();
         for (VolumeRow row : before.volumes()) {
@@ -130,39 +135,69 @@ public final class StoreRestore {
                             .map(byDisk::get)
                             .or(() -> named.filter(row -> isMadeFor(volume, row)))
                             .filter(row -> !isUnfinished(row));
-            if (same.filter(ClusterState::isReplica).isPresent()) {
+            if (volume.choice() instanceof RestorePlan.LeftOut(String reason)) {
+                leftOut.add(new OmittedVolume(volume.name(), reason));
+            } else if (same.filter(ClusterState::isReplica).isPresent()) {
                 leftOut.add(new OmittedVolume(volume.name(), "this cluster has its replica"));
-            } else if (same.isPresent() && !isReplaced(volume)) {
+            } else if (same.isPresent()) {
+                others.remove(same.get());
                 existing.add(volume.name());
                 complete.put(volume, same.get());
             } else {
+                named.ifPresent(others::remove);
                 classifyAbsent(volume, named);
             }
         }
+        if (!isOwn()) {
+            Set<Long> instants =
+                    pending.stream()
+                            .map(each -> each.from.backup().atMillis())
+                            .collect(Collectors.toSet());
+            complete.forEach((volume, row) ->
+                    conflict(volume, row, instants)
+                            .ifPresent(reason -> conflicts.put(row.name(), reason)));
+        }
+        return List.copyOf(others);
     }
 
-    /** A deleted volume shares its identity with the one that was restored in its place. */
-    private boolean isReplaced(RestorePlan.Volume volume) {
-        return volume.choice() instanceof RestorePlan.LeftOut;
+    /**
+     * Returns why an existing volume with the identity of a planned one must not stand in for it.
+     */
+    private Optional<String> conflict(
+            RestorePlan.Volume volume, VolumeRow row, Set<Long> pendingInstants) {
+        if (volume.disk().isEmpty()
+                || (volume.choice() instanceof Restorable from && isRestoredFrom(from, row))) {
+            return Optional.empty();
+        }
+        String own = before.id().toString();
+        DiskIdentity disk = volume.disk().get();
+        if (disk.cluster().equals(before.id())
+                || backups.takeovers().hasTakenOver(plan.cluster(), disk, own)) {
+            return Optional.of("it is the earlier volume that the other cluster has replaced");
+        }
+        boolean partnerIsPending =
+                volume.choice() instanceof Restorable from
+                        && pendingInstants.contains(from.backup().atMillis());
+        boolean isOfOtherPlan =
+                row.labels().getOrDefault(Labels.RESTORED_BY, "").startsWith(requestPrefix())
+                        && !backups.takeovers().hasTakenOver(own, disk, plan.cluster());
+        return Optional.of("it was restored from another backup")
+                .filter(_ -> partnerIsPending || isOfOtherPlan);
     }
 
     private void classifyAbsent(RestorePlan.Volume volume, Optional<VolumeRow> named) {
-        switch (volume.choice()) {
-            case RestorePlan.LeftOut(String reason) ->
-                    leftOut.add(new OmittedVolume(volume.name(), reason));
-            case RestorePlan.Missing(String reason) -> failed.put(volume.name(), reason);
-            case Restorable from -> {
-                boolean isTaken = named.filter(row -> !isMadeFor(volume, row)).isPresent();
-                if (isTaken && isOwn()) {
-                    leftOut.add(
-                            new OmittedVolume(volume.name(), "another volume has its name now"));
-                    return;
-                }
-                if (isTaken) {
-                    taken.add(volume.name());
-                }
-                pending.add(new Pending(volume, from, space.demand(from, options.settings)));
+        if (volume.choice() instanceof RestorePlan.Missing(String reason)) {
+            failed.put(volume.name(), reason);
+        } else if (volume.choice() instanceof Restorable from) {
+            boolean isTaken = named.filter(row -> !isMadeFor(volume, row)).isPresent();
+            if (isTaken && isOwn()) {
+                leftOut.add(new OmittedVolume(volume.name(), "another volume has its name now"));
+                return;
             }
+            if (isTaken) {
+                conflicts.put(volume.name(), "another volume has taken its name");
+            }
+            pending.add(new Pending(volume, from, space.demand(from, options.settings)));
         }
     }
 
@@ -185,23 +220,28 @@ public final class StoreRestore {
     }
 
     private boolean isRestoring(Restorable from, VolumeRow row, boolean instant) {
-        return BackupRestore.isRestoring(request(from, instant), row);
+        return BackupRestore.isRestoring(request(from, instant), row)
+                || (instant && InstantRestore.isPending(from.backup(), row));
     }
 
     private static boolean isUnfinished(VolumeRow row) {
-        return row.labels().containsKey(Labels.RESTORING) || RewriteRow.describe(row).isPresent();
+        return InstantRestore.isUnfinished(row) || RewriteRow.describe(row).isPresent();
     }
 
     /** Returns the id that all attempts to restore this backup here have in common. */
     private UUID request(Restorable from, boolean instant) {
-        String text =
+        String backup =
                 String.join(
                         " ",
-                        before.id().toString(),
                         from.backup().fullName(),
                         Backups.version(from.backup()),
                         instant ? "instant" : "copy");
-        return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
+        return UUID.fromString(requestPrefix() + Sha256.ofText(backup).substring(0, 12));
+    }
+
+    /** Returns the start of the ids of all requests of this command in this cluster. */
+    private String requestPrefix() {
+        return before.id().toString().substring(0, 24);
     }
 
     public RestorePlanReport plan() {
@@ -244,10 +284,14 @@ public final class StoreRestore {
 
     /** Returns why no volume should be created. */
     private Optional<String> refusal() {
-        if (!taken.isEmpty()) {
+        if (!conflicts.isEmpty()) {
+            List<String> all =
+                    conflicts.entrySet().stream()
+                            .map(each -> "'%s' (%s)".formatted(each.getKey(), each.getValue()))
+                            .toList();
             return Optional.of(
-                    "other volumes, or restores of other backups, have taken the names %s: rename or delete them, or add --exclude"
-                            .formatted(Count.names(taken, "name")));
+                    "this cluster already has %s: delete or rename these volumes, or add --exclude"
+                            .formatted(Count.names(all, "volume")));
         }
         if (options.masterKey.isEmpty()
                 && pending.stream().anyMatch(each -> each.from.backup().encrypted())) {
@@ -337,11 +381,7 @@ public final class StoreRestore {
     }
 
     private void finish() {
-        Set<Long> missing =
-                plan.volumes().stream()
-                        .filter(volume -> failed.containsKey(volume.name()))
-                        .map(RestorePlan.Volume::id)
-                        .collect(Collectors.toCollection(HashSet::new));
+
         Map<Long, VolumeRow> scheduled = new HashMap<>();
         complete.forEach((volume, row) -> {
             if (isOwn() && existing.contains(volume.name())) {
@@ -350,12 +390,15 @@ public final class StoreRestore {
             if (options.trial
                     || attempt("the backups of " + volume.name(), () -> takeOver(volume, row))) {
                 scheduled.put(volume.id(), row);
-            } else {
-                missing.add(volume.id());
             }
         });
-        configuration.apply(scheduled, missing, this::attempt);
-        if (!options.trial && !scheduled.isEmpty()) {
+        if (scheduled.isEmpty()) {
+            return;
+        }
+        attempt(
+                "the configuration",
+                () -> configuration.apply(scheduled, backups.takeovers(), this::attempt));
+        if (!options.trial) {
             attempt("the cluster's record", this::succeed);
         }
     }
@@ -364,14 +407,21 @@ public final class StoreRestore {
         String own = before.id().toString();
         boolean isNew = !existing.contains(volume.name());
         volume.disk()
-                .filter(disk -> isNew || !backups.takeovers().hasTakenOver(own, disk))
+                .filter(disk ->
+                        isNew || !backups.takeovers().hasTakenOver(own, disk, plan.cluster()))
                 .ifPresent(disk -> {
                     long contentMillis =
                             volume.choice() instanceof Restorable from && isRestoredFrom(from, row)
                                     ? from.backup().atMillis()
                                     : 0;
                     backups.takeovers()
-                            .takeOver(own, plan.cluster(), disk, contentMillis, before.atMillis());
+                            .takeOver(
+                                    own,
+                                    row.id(),
+                                    plan.cluster(),
+                                    disk,
+                                    contentMillis,
+                                    before.atMillis());
                 });
     }
 

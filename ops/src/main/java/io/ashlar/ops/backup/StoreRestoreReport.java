@@ -7,6 +7,7 @@ import io.ashlar.ops.report.Report;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The result of restoring a cluster from a store.
@@ -42,7 +43,11 @@ public record StoreRestoreReport(
     public void requireComplete() {
         if (!refusal.isEmpty()) {
             List<String> all =
-                    plan.volumes().stream().map(RestorePlanReport.PlannedVolume::name).toList();
+                    Stream.concat(
+                                    plan.volumes().stream()
+                                            .map(RestorePlanReport.PlannedVolume::name),
+                                    existing.stream())
+                            .toList();
             throw new StorageException(
                     ErrorCode.CONFLICT,
                     "not restored: " + Count.names(all, "volume") + "; " + refusal);

@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the cluster's record current in each store that has one, and lets promoted replicas take
- * over their backups. Every runner does this, so that it needs no claim. Each store is updated on a
- * thread of its own, so one that hangs delays no other. Thread-safe.
+ * Keeps the cluster's record current in each store that has its backups, and lets promoted replicas
+ * take over their backups. Every runner does this, so that it needs no claim. Each store is updated
+ * on a thread of its own, so one that hangs delays no other. Thread-safe.
  */
 final class ClusterRecorder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRecorder.class);
@@ -36,13 +36,23 @@ final class ClusterRecorder implements AutoCloseable {
     /** Backups check the stored record this often, although nothing has changed. */
     private static final Duration RECHECK = Duration.ofMinutes(15);
 
-    /** Reading the tables takes at most a hundredth of the time, unless it is quicker than this. */
-    private static final Duration QUICK_READ = Duration.ofMillis(200);
+    /** Each volume beyond this number delays the next copy of the tables. */
+    private static final int FEW_VOLUMES = 500;
+
+    private static final Duration DELAY_PER_VOLUME = Duration.ofMillis(5);
 
     private record Read(ClusterState state, long appliedIndex, long validUntilNanos) {}
 
     /** What a store was last told. */
-    private record Told(ClusterRecord record, List<String> promotions, long atNanos) {}
+    private record Told(ClusterRecord record, List<String> promotions, boolean hasBackups) {
+
+        static Told of(ClusterState state, BackupStoreAccess store) {
+            return new Told(
+                    state.record(), PromotedBackups.pending(state), state.hasBackupsIn(store));
+        }
+    }
+
+    private record Saved(ClusterRecord record, long atNanos) {}
 
     private final ClusterAccess cluster;
     private final LongSupplier nanos;
@@ -52,7 +62,7 @@ final class ClusterRecorder implements AutoCloseable {
     private final SharedStores stores = new SharedStores(() -> true);
 
     private final Map<BackupStoreAccess, Told> polled = new ConcurrentHashMap<>();
-    private final Map<BackupStoreAccess, Told> saved = new ConcurrentHashMap<>();
+    private final Map<BackupStoreAccess, Saved> saved = new ConcurrentHashMap<>();
     private final Map<BackupStoreAccess, Long> failedNanos = new ConcurrentHashMap<>();
     private final Map<BackupStoreAccess, Thread> updates = new ConcurrentHashMap<>();
     private Optional<Read> last = Optional.empty();
@@ -71,29 +81,25 @@ final class ClusterRecorder implements AutoCloseable {
     /** Stores the record after a backup, even if the store has none yet. */
     void save(Backups backups, BackupStoreAccess store) {
         ClusterState state = current();
-        Told told = saved.get(store);
+        Saved told = saved.get(store);
         if ((told == null
                         || !told.record.equals(state.record())
                         || nanos.getAsLong() - told.atNanos > RECHECK.toNanos())
                 && state.saveTo(backups, store)) {
-            saved.put(store, new Told(state.record(), List.of(), nanos.getAsLong()));
+            saved.put(store, new Saved(state.record(), nanos.getAsLong()));
         }
     }
 
     private synchronized ClusterState current() {
-        long begin = nanos.getAsLong();
-        if (last.filter(read -> begin - read.validUntilNanos < 0).isEmpty()) {
+        if (last.filter(read -> nanos.getAsLong() - read.validUntilNanos < 0).isEmpty()) {
             long index =
                     cluster.ask(new Query.ShowStatus(true), Answer.Status.class).appliedIndex();
             if (last.filter(read -> read.appliedIndex == index).isEmpty()) {
                 ClusterState state = ClusterState.read(cluster);
-                long end = nanos.getAsLong();
-                last =
-                        Optional.of(
-                                new Read(
-                                        state,
-                                        index,
-                                        end + 100 * (end - begin - QUICK_READ.toNanos())));
+                long delay =
+                        DELAY_PER_VOLUME.toNanos()
+                                * (state.record().volumes().size() - FEW_VOLUMES);
+                last = Optional.of(new Read(state, index, nanos.getAsLong() + delay));
             }
         }
         return last.orElseThrow().state;
@@ -129,22 +135,20 @@ final class ClusterRecorder implements AutoCloseable {
 
     private boolean isDue(BackupStoreAccess store, ClusterState state) {
         Long failed = failedNanos.get(store);
-        Told told = polled.get(store);
+
         return failed != null
                 ? nanos.getAsLong() - failed > RETRY.toNanos()
-                : told == null
-                        || !told.record.equals(state.record())
-                        || !told.promotions.equals(PromotedBackups.pending(state));
+                : !Told.of(state, store).equals(polled.get(store));
     }
 
     private void update(BackupStoreAccess store, ClusterState state) {
         try (Backups backups = stores.use(() -> store.open(cluster, /* uncached= */ false))) {
+            boolean used =
+                    state.hasBackupsIn(store) || backups.records(state.id().toString()).exist();
+            boolean current = !used || state.saveTo(backups, store);
             new PromotedBackups(cluster, state, store, backups, LOG::warn).takeOver();
-            if (!backups.records(state.id().toString()).exist() || state.saveTo(backups, store)) {
-                polled.put(
-                        store,
-                        new Told(
-                                state.record(), PromotedBackups.pending(state), nanos.getAsLong()));
+            if (current) {
+                polled.put(store, Told.of(state, store));
             }
             failedNanos.remove(store);
         } catch (RuntimeException e) {

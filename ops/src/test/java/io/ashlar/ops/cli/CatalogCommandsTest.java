@@ -112,7 +112,7 @@ class CatalogCommandsTest {
             replication demote: ChangeRole
             replication promote: ChangeRole
             replication rejoin: ChangeRole
-            runner: ChangeVerification RegisterRunner RemoveRunner RecordBackup EndJob StartDrill CreateDrillVolume DeleteDrillVolume EndDrill ReportCertificates ReportRemote CreateReplication AdvanceReplication MatchVolumes RecordPeerSettings AdoptIdentity
+            runner: ChangeVerification RegisterRunner RemoveRunner RecordBackup EndJob StartDrill CreateDrillVolume DeleteDrillVolume EndDrill ReportCertificates ReportRemote CreateReplication AdvanceReplication MatchVolumes RecordPeerSettings AdoptIdentity SetSchedule ProtectJob
             api: OnBehalf IfMatch RecordRequest StartOperation UpdateOperation ServePeer ReportPeriod
             csi: CreateVolume CloneSnapshot GrowVolume ConfigureVolume DeleteVolume PublishVolume UnpublishVolume PlanSnapshots DeleteSnapshot
             csi-failover: UnpublishVolume

@@ -165,7 +165,9 @@ class ClusterRestoreIT {
     private void restore(LocalCluster next) {
         run(next, "store add --kit " + kit());
         next.createVolume("log", "4MiB", "--mirrors", "1");
-        assertContains(next.ashlarFails("backup", "restore-all"), "have taken the names log");
+        assertContains(
+                next.ashlarFails("backup", "restore-all"),
+                "'log' (another volume has taken its name)");
         assertTrue(next.metadata().findVolume("data").isEmpty());
         run(next, "volume delete log --purge --yes");
 

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -337,14 +338,14 @@ public final class Backups implements AutoCloseable {
             return Copy.of(Original.class, this).with(Original::name, other).build();
         }
 
-        /** Returns a copy with the later labels and settings of a cluster's record. */
-        Original changedTo(ClusterRecord.Volume volume) {
+        /** Returns a copy with later settings, and with the users' labels among these. */
+        Original changedTo(Map<String, String> laterLabels, VolumeSettings later) {
             Map<String, String> all = new TreeMap<>(labels);
             all.keySet().removeAll(Labels.ofUsers(labels).keySet());
-            all.putAll(volume.labels());
+            all.putAll(Labels.ofUsers(laterLabels));
             return Copy.of(Original.class, this)
                     .with(Original::labels, all)
-                    .with(Original::settings, VolumeSettings.parseSaved(volume.settings()))
+                    .with(Original::settings, later)
                     .build();
         }
 
@@ -613,10 +614,11 @@ public final class Backups implements AutoCloseable {
         Set<String> clusters = roots.clusters();
         if (!clusters.isEmpty()
                 && !clusters.contains(cluster.toString())
+                && Collections.disjoint(clusters, takeovers().lineage(cluster.toString()))
                 && roots.readable().stream()
                         .flatMap(root -> root.disk().stream())
                         .distinct()
-                        .noneMatch(disk -> takeovers().hasTakenOver(cluster.toString(), disk))) {
+                        .allMatch(disk -> takeovers().find(cluster.toString(), disk).isEmpty())) {
             throw new StorageException(
                     ErrorCode.WRONG_CLUSTER,
                     "the backups of '%s' in this store belong to another cluster (%s): choose another store, or make the first backup with 'ashlar backup create'"

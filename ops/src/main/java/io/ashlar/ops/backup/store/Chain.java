@@ -36,17 +36,18 @@ record Chain(List<Root> roots, Set<Root> continued) {
         List<List<Root>> parts = new ArrayList<>();
         Set<Root> continued = new HashSet<>();
         for (List<Root> roots : others) {
-            if (takeover.filter(found -> found.isFrom(roots)).isEmpty()) {
+            Optional<Takeover.Predecessor> predecessor = takeover.flatMap(found -> found.of(roots));
+            if (predecessor.isEmpty()) {
                 continue;
             }
-            if (takeover.get().isContradictedBy(roots)) {
+            if (predecessor.get().isInUse(roots)) {
                 store.warn(
                         "cluster %1$s has backed up '%2$s' after this one took over, so its backups are left alone: if it is gone, run 'ashlar backup prune %2$s --cluster %1$s'"
                                 .formatted(roots.getLast().backup().cluster(), store.volume()));
                 continue;
             }
             parts.add(roots);
-            if (takeover.get().continues(roots.getLast())) {
+            if (predecessor.get().isContinued(roots.getLast())) {
                 continued.add(roots.getLast());
             }
         }

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /** Decides which of the clusters in a store a restore means, and never guesses. */
 final class ClusterChoice {
-    private final Takeovers takeovers;
+
     private final String own;
     private final List<Takeovers.Succession> successions;
 
@@ -19,13 +19,10 @@ final class ClusterChoice {
     private final Map<String, Long> newest = new TreeMap<>();
 
     /** Considers only these backups, and the takeovers until {@code untilMillis}. */
-    ClusterChoice(Takeovers takeovers, String own, List<Root> roots, long untilMillis) {
-        this.takeovers = takeovers;
+    ClusterChoice(List<Takeovers.Succession> all, String own, List<Root> roots, long untilMillis) {
+
         this.own = own;
-        this.successions =
-                takeovers.successions().stream()
-                        .filter(each -> each.atMillis() <= untilMillis)
-                        .toList();
+        this.successions = all.stream().filter(each -> each.atMillis() <= untilMillis).toList();
         roots.stream()
                 .map(Root::backup)
                 .filter(backup -> !backup.cluster().isEmpty())
@@ -58,13 +55,7 @@ final class ClusterChoice {
     }
 
     private List<String> current() {
-        List<String> current = newest.keySet().stream().filter(id -> !isReplaced(id)).toList();
-        boolean resumes =
-                current.size() == 2
-                        && current.contains(own)
-                        && successions.stream().noneMatch(each -> each.successor().equals(own))
-                        && takeovers.hasAny(own);
-        return resumes ? current.stream().filter(id -> !id.equals(own)).toList() : current;
+        return newest.keySet().stream().filter(id -> !isReplaced(id)).toList();
     }
 
     /** A cluster that has made a backup after the takeover is still in use. */

@@ -4,6 +4,8 @@ import io.ashlar.common.value.Copy;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.StorageQuota;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -41,6 +43,7 @@ public record ClusterRecord(
      * @param settings the values by the key of their {@code VolumeSetting}
      * @param labels those of its users
      * @param replica whether another cluster was its primary
+     * @param backedUp whether the cluster knows of a backup of it, in any store
      */
     public record Volume(
             long id,
@@ -48,7 +51,8 @@ public record ClusterRecord(
             String identity,
             Map<String, String> settings,
             Map<String, String> labels,
-            boolean replica) {}
+            boolean replica,
+            boolean backedUp) {}
 
     /** A schedule of the volumes with these ids. */
     public record Schedule(List<Long> volumes, SavedVolume.Schedule settings) {}
@@ -84,6 +88,10 @@ public record ClusterRecord(
      */
     public record Receiver(String name, String kind, String target, String settings) {
 
+        Receiver withoutSecret() {
+            return new Receiver(name, kind, target, "");
+        }
+
         @Override
         public String toString() {
             return "receiver " + name;
@@ -98,10 +106,19 @@ public record ClusterRecord(
                 .copy()
                 .with(
                         ClusterRecord::receivers,
-                        receivers.stream()
-                                .map(each -> new Receiver(each.name, each.kind, each.target, ""))
-                                .toList())
+                        receivers.stream().map(Receiver::withoutSecret).toList())
                 .build();
+    }
+
+    /**
+     * Takes the settings of receivers that this process could not unseal from an earlier record.
+     */
+    ClusterRecord completedBy(ClusterRecord earlier) {
+        List<Receiver> all = new ArrayList<>(receivers);
+        for (Receiver known : earlier.receivers) {
+            Collections.replaceAll(all, known.withoutSecret(), known);
+        }
+        return copy().with(ClusterRecord::receivers, List.copyOf(all)).build();
     }
 
     /** Withholds the tokens that are not among these, because they may have been revoked. */

@@ -32,7 +32,7 @@ public final class ClusterRecords {
      */
     public record Version(long atMillis, String store, ClusterRecord content) {
 
-        private Version with(ClusterRecord other) {
+        Version with(ClusterRecord other) {
             return new Version(atMillis, store, other);
         }
     }
@@ -59,12 +59,16 @@ public final class ClusterRecords {
      * @return false if it was not stored because another process has stored a later one
      */
     public boolean save(Version given) {
-        Version version = permitted(given);
         List<Listed> earlier = list();
+        Optional<Version> stored = earlier.isEmpty() ? Optional.empty() : read(earlier.getLast());
+        Version version =
+                permitted(
+                        stored.map(last -> given.with(given.content.completedBy(last.content)))
+                                .orElse(given));
         long number = 1;
         if (!earlier.isEmpty()) {
             Listed newest = earlier.getLast();
-            if (read(newest).filter(stored -> isSame(stored, version)).isPresent()) {
+            if (stored.filter(last -> isSame(last, version)).isPresent()) {
                 return true;
             }
             long delay = newest.atMillis - version.atMillis;
@@ -133,7 +137,9 @@ public final class ClusterRecords {
                                 name.group(),
                                 Long.parseLong(name.group(1)),
                                 Long.parseLong(name.group(2))))
-                .sorted(Comparator.comparingLong(Listed::number).thenComparing(Listed::atMillis))
+                .sorted(
+                        Comparator.comparingLong(Listed::number)
+                                .thenComparingLong(Listed::atMillis))
                 .toList();
     }
 }

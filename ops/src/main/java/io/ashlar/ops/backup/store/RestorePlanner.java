@@ -3,6 +3,7 @@ package io.ashlar.ops.backup.store;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.DiskIdentity;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.backup.store.RestorePlan.Choice;
 import io.ashlar.ops.backup.store.RestorePlan.LeftOut;
 import io.ashlar.ops.backup.store.RestorePlan.Missing;
@@ -69,14 +70,22 @@ final class RestorePlanner {
         this.untilMillis =
                 scope.at().map(time -> time.getEpochSecond() * 1000 + 999).orElse(Long.MAX_VALUE);
         stores.forEach(this::read);
+        List<Takeovers.Succession> successions = takeovers.successions();
         this.cluster =
-                new ClusterChoice(takeovers, own, allRoots().toList(), untilMillis)
+                new ClusterChoice(successions, own, allRoots().toList(), untilMillis)
                         .choose(scope.cluster());
+        // A successor may have revoked tokens that this cluster's record still has.
+        boolean succeeded =
+                successions.stream().anyMatch(each -> each.predecessor().equals(cluster));
         this.record =
                 cluster.isEmpty()
                         ? Optional.empty()
                         : new ClusterRecords(objects, cluster, warnings::add)
-                                .at(scope.at().map(_ -> Instant.ofEpochMilli(untilMillis)));
+                                .at(scope.at().map(_ -> Instant.ofEpochMilli(untilMillis)))
+                                .map(found ->
+                                        succeeded
+                                                ? found.with(found.content().withValid(List.of()))
+                                                : found);
     }
 
     private void read(VolumeStore store) {
@@ -161,19 +170,14 @@ final class RestorePlanner {
             List<List<Root>> parts =
                     new ArrayList<>(inherited(volume, disk, byDisk.getOrDefault(disk, List.of())));
             List<List<Root>> made = byId.getOrDefault(volume.id(), new ArrayList<>());
-            // The first release did not record the cluster, so only the name shows the volume.
             List<List<Root>> matching =
-                    made.stream()
-                            .filter(roots ->
-                                    roots.getLast().disk().isPresent()
-                                            || roots.getLast()
-                                                    .backup()
-                                                    .volume()
-                                                    .equals(volume.name()))
-                            .toList();
+                    made.stream().filter(roots -> isOf(volume, roots.getLast())).toList();
             made.removeAll(matching);
             parts.addAll(matching);
             List<Root> history = Root.merge(parts);
+            if (history.isEmpty() && record.orElseThrow().atMillis() > untilMillis) {
+                continue; // it may not have existed yet
+            }
             String name =
                     history.isEmpty() || isRecordedAfter(history.getLast())
                             ? volume.name()
@@ -202,6 +206,15 @@ final class RestorePlanner {
         return candidates;
     }
 
+    /**
+     * Whether a backup with a volume's id is that volume's. The first release did not record the
+     * cluster, and a cluster that is rolled back uses ids again.
+     */
+    private boolean isOf(ClusterRecord.Volume volume, Root root) {
+        return root.backup().volume().equals(volume.name())
+                || (root.disk().isPresent() && (volume.backedUp() || !isRecordedAfter(root)));
+    }
+
     private static Optional<String> nameIfAnonymous(List<Root> roots) {
         Root last = roots.getLast();
         return Optional.of(last.backup().volume()).filter(_ -> last.disk().isEmpty());
@@ -216,12 +229,18 @@ final class RestorePlanner {
                         .filter(roots -> !roots.getLast().identity().equals(identity))
                         .toList();
         Optional<Takeover> takeover =
-                others.isEmpty() ? Optional.empty() : takeovers.find(cluster, disk);
-        return takeover.stream()
-                .flatMap(found ->
-                        others.stream()
-                                .filter(found::isFrom)
-                                .map(roots -> roots.stream().filter(found::continues).toList()))
+                others.isEmpty()
+                        ? Optional.empty()
+                        : takeovers
+                                .find(cluster, disk)
+                                .filter(found -> found.volumeId() == volume.id());
+        return others.stream()
+                .flatMap(roots ->
+                        takeover
+                                .flatMap(found -> found.of(roots))
+                                .map(predecessor ->
+                                        roots.stream().filter(predecessor::isContinued).toList())
+                                .stream())
                 .toList();
     }
 
@@ -281,7 +300,11 @@ final class RestorePlanner {
             Map<Long, Integer> groupSizes,
             Map<DiskIdentity, List<List<Root>>> byDisk) {
         if (volume.recorded.filter(ClusterRecord.Volume::replica).isPresent()) {
-            return new LeftOut("it was a replica");
+            return volume.history.isEmpty()
+                    ? new LeftOut("it was a replica")
+                    : new Missing(
+                            "it had become a replica: if its primary is lost too, run 'ashlar backup restore %s'"
+                                    .formatted(volume.history.getLast().backup().fullName()));
         }
         if (unreadable.containsKey(volume.name)) {
             return new Missing(unreadable.get(volume.name));
@@ -304,7 +327,14 @@ final class RestorePlanner {
             Backups.Original saved = chosen.settings().named(volume.name);
             return new Restorable(
                     chosen.backup(),
-                    current.map(saved::changedTo).orElse(saved),
+                    current.map(row ->
+                                    saved.changedTo(
+                                            row.labels(),
+                                            VolumeSettings.parseSaved(row.settings())))
+                            .orElseGet(() ->
+                                    saved.changedTo(
+                                            newest.settings().labels(),
+                                            newest.settings().settings())),
                     chosen.equals(newest)
                             ? ""
                             : "the newer backup %s is passed over: %s is the newest of one instant with the other volumes of its schedule"
@@ -323,7 +353,7 @@ final class RestorePlanner {
         }
         if (!ofDisk.isEmpty()) {
             return new Missing(
-                    "it has no backup of its own: restore one of the volume that it replaced, such as "
+                    "it has no backup of its own: restore that of the volume that it replaced by name, such as "
                             + Root.merge(ofDisk).getLast().backup().fullName());
         }
         String reason =
@@ -342,7 +372,7 @@ final class RestorePlanner {
     }
 
     private Stream<Backups.Unreadable> damaged(String directory) {
-        return Stream.ofNullable(directories.get(directory))
+        return Optional.ofNullable(directories.get(directory)).stream()
                 .flatMap(roots -> roots.unreadable().stream())
                 .filter(root ->
                         scope.at().isEmpty() || !BackupReader.isNamedLater(root, untilMillis));

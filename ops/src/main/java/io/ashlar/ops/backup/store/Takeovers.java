@@ -1,10 +1,14 @@
 package io.ashlar.ops.backup.store;
 
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.DiskIdentity;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * Records in a store which clusters have taken over the backups of others, by a restore or a
@@ -28,20 +32,30 @@ public final class Takeovers {
      * Lets a cluster continue and prune the backups of one volume of another, and those that the
      * other had taken over.
      *
-     * @param contentMillis the instant of the content that the volume began with; 0 if it is
-     *     unknown
+     * @param volume the cluster's own volume
+     * @param contentMillis the instant of the content that it began with; 0 if that is unknown
      */
     public void takeOver(
-            String cluster, String from, DiskIdentity disk, long contentMillis, long nowMillis) {
-        Set<String> clusters = new TreeSet<>(Set.of(from));
-        find(from, disk).ifPresent(earlier -> clusters.addAll(earlier.clusters()));
-        objects.write(
-                takeover(cluster, disk),
-                new Takeover(clusters, contentMillis, Math.max(contentMillis, nowMillis)));
+            String cluster,
+            VolumeId volume,
+            String from,
+            DiskIdentity disk,
+            long contentMillis,
+            long nowMillis) {
+        Map<String, Takeover.Predecessor> all =
+                new TreeMap<>(find(from, disk).map(Takeover::predecessors).orElse(Map.of()));
+        all.replaceAll((_, earlier) ->
+                new Takeover.Predecessor(
+                        Math.min(contentMillis, earlier.contentMillis()), earlier.atMillis()));
+        all.put(from, new Takeover.Predecessor(contentMillis, Math.max(contentMillis, nowMillis)));
+        objects.write(takeover(cluster, disk), new Takeover(volume.value(), all));
     }
 
-    public boolean hasTakenOver(String cluster, DiskIdentity disk) {
-        return find(cluster, disk).isPresent();
+    /** Whether a cluster has taken a volume over from another, directly or through others. */
+    public boolean hasTakenOver(String cluster, DiskIdentity disk, String from) {
+        return find(cluster, disk)
+                .filter(found -> found.predecessors().containsKey(from))
+                .isPresent();
     }
 
     Optional<Takeover> find(String cluster, DiskIdentity disk) {
@@ -50,17 +64,8 @@ public final class Takeovers {
                 : objects.read(takeover(cluster, disk), Takeover.class);
     }
 
-    /** Whether a cluster has taken over any volume. */
-    boolean hasAny(String cluster) {
-        return !objects.list(takeovers(cluster)).isEmpty();
-    }
-
-    private String takeovers(String cluster) {
-        return objects.directory(cluster) + "takeovers/";
-    }
-
     private String takeover(String cluster, DiskIdentity disk) {
-        return takeovers(cluster) + disk.uuid();
+        return objects.directory(cluster) + "takeovers/" + disk.uuid();
     }
 
     /** Records that a cluster has everything of another, so that a later restore chooses it. */
@@ -76,12 +81,30 @@ public final class Takeovers {
                 .toList();
     }
 
-    /** Runs the steps that follow a promotion, unless they have been completed before. */
-    public void oncePerPromotion(String cluster, String promotion, Runnable steps) {
-        String object = objects.directory(cluster) + "promotions/" + promotion;
-        if (objects.read(object, String.class).isEmpty()) {
-            steps.run();
-            objects.write(object, promotion);
+    /** Returns a cluster, and all that it has succeeded, directly or through others. */
+    Set<String> lineage(String cluster) {
+        List<Succession> all = successions();
+        Set<String> lineage = new HashSet<>(Set.of(cluster));
+        for (int i = 0; i < all.size(); i++) {
+            all.stream()
+                    .filter(each -> lineage.contains(each.successor))
+                    .map(Succession::predecessor)
+                    .toList()
+                    .forEach(lineage::add);
+        }
+        return lineage;
+    }
+
+    /**
+     * Runs steps unless they have been completed before, so that what an operator has removed since
+     * stays removed.
+     *
+     * @param steps returns whether all have succeeded
+     */
+    public void once(String cluster, String name, BooleanSupplier steps) {
+        String object = objects.directory(cluster) + "done/" + name;
+        if (objects.read(object, String.class).isEmpty() && steps.getAsBoolean()) {
+            objects.write(object, name);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.ashlar.ops.backup.store;
 import static io.ashlar.ops.backup.store.ModelCluster.chosen;
 import static io.ashlar.ops.cli.CommandRunner.assertContains;
 import static io.ashlar.ops.testing.Failures.failureMessage;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -89,6 +90,43 @@ class BackupTakeoverTest {
 
         assertEquals(Map.of("db", earlier.getFirst()), chosen(third.plan()));
         assertEquals(names(earlier.subList(0, 2)), next.backUpAndKeep("db", 1));
+    }
+
+    @Test
+    void thatBackupAlsoSurvivesTheNextTakeover() {
+        Instant then = Instant.ofEpochMilli(earlier.getFirst().atMillis());
+        next.restore(next.plan(Optional.empty(), Optional.of(then)), false);
+        next.backUp("db");
+        third.restore(third.plan(), false);
+
+        third.backUpAndKeep("db", 1);
+
+        assertTrue(model.list().contains(earlier.getLast()));
+    }
+
+    @Test
+    void aLaterReplacementIsNotRestoredFromTheBackupsThatWereTakenOver() {
+        next.restore(next.plan(), false);
+        next.volume("db").data().write(0, 0, 1);
+        next.replace("db", next.backUp("db").getFirst());
+        next.saveRecord();
+
+        assertEquals(Map.of(), chosen(third.plan()));
+    }
+
+    @Test
+    void aSuccessorMayUseTheNameOfAVolumeThatWasDeleted() {
+        old.create("other");
+        old.backUp("other");
+        old.delete("other");
+        old.saveRecord();
+        assertContains(
+                failureMessage(() -> model.backups().requireOwnCluster(third.id, "other")),
+                "another cluster");
+        next.restore(next.plan(), false);
+        third.restore(third.plan(), false);
+
+        assertDoesNotThrow(() -> model.backups().requireOwnCluster(third.id, "other"));
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -107,6 +108,17 @@ class ClusterRecordsTest {
     }
 
     @Test
+    void anIdThatIsUsedAgainAfterARollbackDoesNotGetTheOtherVolumesData() {
+        old.create("undone");
+        old.backUp("undone");
+        ModelCluster rolledBack = old.another(1);
+        rolledBack.create("new");
+        rolledBack.saveRecord();
+
+        assertEquals(Map.of(), chosen(plan()));
+    }
+
+    @Test
     void aVolumeThatHasLeftItsGroupKeepsItsLastBackup() {
         old.create("data", "index", "log");
         Backup last = old.backUp("data").get(1);
@@ -173,8 +185,10 @@ class ClusterRecordsTest {
                 new String(model.store.read(versions().getFirst()), StandardCharsets.ISO_8859_1)
                         .contains("shop-"));
 
+        old.receivers = List.of(RECEIVER.withoutSecret());
         old.tenants = List.of();
         old.saveRecord();
+        assertEquals(List.of(RECEIVER), recordAt(old.tick()).receivers());
 
         assertEquals("", recordAt(before).tenants().getFirst().hash());
     }
@@ -190,8 +204,13 @@ class ClusterRecordsTest {
     private int requestsToPlan(int volumes) {
         ModelBackups store = new ModelBackups();
         ModelCluster cluster = new ModelCluster(store, 1);
-        cluster.create(IntStream.range(0, volumes).mapToObj(i -> "v" + i).toArray(String[]::new));
-        cluster.backUp("v0");
+        for (int first = 0; first < volumes; first += 50) {
+            cluster.create(
+                    IntStream.range(first, first + 50)
+                            .mapToObj(i -> "v" + i)
+                            .toArray(String[]::new));
+            cluster.backUp("v" + first);
+        }
         AtomicInteger requests = new AtomicInteger();
         ObjectStore counting =
                 new ForwardingStore(store.store) {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,6 +46,7 @@ final class ModelCluster {
 
     private final ModelBackups model;
     private final Map<String, ModelVolume.Snapshot> sources;
+    private final Set<Long> backedUp = new HashSet<>();
     private long nextId = 1;
 
     /** {@code sources} gets the snapshot of each backup, and is shared by all clusters. */
@@ -79,6 +81,15 @@ final class ModelCluster {
         volumes.put(name, disk);
     }
 
+    /** Replaces a volume as the restore of one of its backups by name does. */
+    void replace(String name, Backup from) {
+        DiskIdentity identity = volume(name).identity;
+        delete(name);
+        schedules.add(new ArrayList<>(List.of(nextId)));
+        add(name, new Disk(nextId, identity, ModelVolume.restored(id, nextId, checked(from))));
+        nextId++;
+    }
+
     Disk volume(String name) {
         return Objects.requireNonNull(volumes.get(name));
     }
@@ -109,7 +120,8 @@ final class ModelCluster {
                                         each.getValue().identity.toString(),
                                         Map.of(),
                                         Map.of(),
-                                        false))
+                                        false,
+                                        backedUp.contains(each.getValue().id)))
                         .toList(),
                 schedules.stream()
                         .map(ids -> new ClusterRecord.Schedule(List.copyOf(ids), schedule(ids)))
@@ -164,6 +176,7 @@ final class ModelCluster {
                     Optional.of(new SavedVolume(0, Map.of(), adopted, false, List.of(schedule)));
             made.add(model.backups().create(snapshot, Backups.nameAt(time), false, _ -> {}));
             sources.put(made.getLast().fullName(), snapshot);
+            backedUp.add(disk.id);
         }
         saveRecord();
         return made;
@@ -225,7 +238,12 @@ final class ModelCluster {
                 nextId++;
                 if (!trial) {
                     takeovers.takeOver(
-                            id.toString(), plan.cluster(), identity, backup.atMillis(), now);
+                            id.toString(),
+                            new VolumeId(nextId - 1),
+                            plan.cluster(),
+                            identity,
+                            backup.atMillis(),
+                            now);
                 }
             }
         }
