@@ -56,7 +56,7 @@ final class Sources implements TaskKind<SourceTask> {
                         cluster,
                         NbdConnector.of(cluster.tls()),
                         new FrameCache(),
-                        new CopySchedule(System::nanoTime));
+                        new CopySchedule());
     }
 
     @Override

@@ -4,12 +4,12 @@ import io.ashlar.common.block.Blocks;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
- * Decides when the requests to one runner's sources may run. A background copy yields to the reads
- * of its own volume's clients, for at most a third of its time. Only two copies run at a time, so
- * that their read-ahead fits into the cache. The others take turns with them. Thread-safe.
+ * Decides when the requests to one runner's sources may run. Clients' reads wait only for memory. A
+ * background copy does not yield to them, because it has just one request in flight. Only two
+ * copies run at a time, so that their read-ahead fits into the cache. The others take turns with
+ * them. Thread-safe.
  */
 public final class CopySchedule {
 
@@ -26,12 +26,8 @@ public final class CopySchedule {
 
     private static final int EXTRA_BLOCKS = 64;
 
-    /**
-     * Before a read, a copy yields for at most the duration of its previous step divided by this.
-     */
-    private static final int YIELD_DIVISOR = 2;
-
-    private static final Duration LONGEST_YIELD = Duration.ofMillis(500);
+    /** A read waits this long for memory before it tries the second amount. */
+    private static final Duration MEMORY_TIMEOUT = Duration.ofMillis(500);
 
     private static final Duration TURN = Duration.ofSeconds(30);
 
@@ -41,12 +37,6 @@ public final class CopySchedule {
     private final Semaphore slots = new Semaphore(CONCURRENT_COPIES, true);
     private final Semaphore memory = new Semaphore(MEMORY_BYTES, true);
     private final Semaphore extraMemory = new Semaphore(MEMORY_BYTES);
-    private final LongSupplier clock;
-
-    /** The clock is monotonic, in nanoseconds. */
-    public CopySchedule(LongSupplier clock) {
-        this.clock = clock;
-    }
 
     /** The share of one source. */
     public final class Share implements AutoCloseable {
@@ -57,10 +47,6 @@ public final class CopySchedule {
         private boolean closed;
         private long heldSince;
         private long usedAt;
-        private int clientReads;
-
-        /** When the copy last began a read. Its step lasts until it asks for the next. */
-        private long stepSince = clock.getAsLong();
 
         /**
          * Runs a read of this many blocks for which a client waits, once there is memory for it.
@@ -70,11 +56,9 @@ public final class CopySchedule {
             ownMemory.acquire(bytes);
             try {
                 Runnable release = acquireMemory(bytes);
-                countClientReads(1);
                 try {
                     read.run();
                 } finally {
-                    countClientReads(-1);
                     release.run();
                 }
             } finally {
@@ -87,7 +71,7 @@ public final class CopySchedule {
          * the same size. Returns the action that frees it.
          */
         private Runnable acquireMemory(int bytes) throws InterruptedException {
-            while (!memory.tryAcquire(bytes, LONGEST_YIELD.toNanos(), TimeUnit.NANOSECONDS)) {
+            while (!memory.tryAcquire(bytes, MEMORY_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
                 if (extraRead.tryAcquire()) {
                     if (extraMemory.tryAcquire(bytes)) {
                         return () -> {
@@ -108,39 +92,20 @@ public final class CopySchedule {
                 acquired();
             }
             try {
-                yieldToClients();
                 read.run();
             } finally {
                 fetched();
             }
         }
 
-        private synchronized void countClientReads(int change) {
-            clientReads += change;
-            if (clientReads == 0) {
-                notifyAll();
-            }
-        }
-
-        private synchronized void yieldToClients() throws InterruptedException {
-            long nanos =
-                    Math.min(
-                            (clock.getAsLong() - stepSince) / YIELD_DIVISOR,
-                            LONGEST_YIELD.toNanos());
-            if (clientReads > 0) {
-                TimeUnit.NANOSECONDS.timedWait(this, nanos);
-            }
-            stepSince = clock.getAsLong();
-        }
-
         private synchronized void fetched() {
             fetching = false;
-            usedAt = clock.getAsLong();
+            usedAt = System.nanoTime();
         }
 
         private synchronized boolean keep() {
             fetching = true;
-            usedAt = clock.getAsLong();
+            usedAt = System.nanoTime();
             if (usedAt - heldSince > TURN.toNanos() && slots.hasQueuedThreads()) {
                 release();
             }
@@ -152,7 +117,7 @@ public final class CopySchedule {
                 slots.release();
             } else {
                 held = true;
-                heldSince = clock.getAsLong();
+                heldSince = System.nanoTime();
                 usedAt = heldSince;
             }
         }
@@ -161,7 +126,7 @@ public final class CopySchedule {
          * Gives up the turn if the copy is idle or its source hangs. Call it about every second.
          */
         public synchronized void tick() {
-            if (clock.getAsLong() - usedAt > (fetching ? TURN : IDLE).toNanos()) {
+            if (System.nanoTime() - usedAt > (fetching ? TURN : IDLE).toNanos()) {
                 release();
             }
         }

@@ -5,20 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
-import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CopyScheduleTest {
-    private final AtomicLong nanos = new AtomicLong();
-    private final CopySchedule schedule = new CopySchedule(nanos::get);
+    private final CopySchedule schedule = new CopySchedule();
     private final Semaphore hang = new Semaphore(0);
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -62,32 +62,21 @@ class CopyScheduleTest {
         assertFalse(started.await(2, TimeUnit.SECONDS));
     }
 
-    private CopySchedule.Share withBusyReader() throws InterruptedException {
-        CopySchedule.Share share = schedule.newShare();
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Timeout(20)
+    void aCopyDoesNotWaitForABusyReader(boolean ofSameVolume) throws Exception {
+        CopySchedule.Share read = schedule.newShare();
         CountDownLatch started = new CountDownLatch(1);
-        startHangingRead(share, started);
+        startHangingRead(read, started);
         started.await();
-        return share;
-    }
+        CopySchedule.Share copied = ofSameVolume ? read : schedule.newShare();
+        AtomicInteger pages = new AtomicInteger();
 
-    /** Copies so many pages that it would not end if it yielded for long before each. */
-    private void copy(CopySchedule.Share share, Duration step) throws InterruptedException {
-        for (int page = 0; page < 200; page++) {
-            share.forCopy(() -> nanos.addAndGet(step.toNanos()));
+        for (int page = 0; page < 1000; page++) {
+            copied.forCopy(pages::incrementAndGet);
         }
-        assertEquals(step.multipliedBy(200).toNanos(), nanos.get());
-    }
 
-    @Test
-    @Timeout(30)
-    void aCopyYieldsToABusyReaderOnlyInProportionToItsOwnSteps() throws Exception {
-        copy(withBusyReader(), Duration.ofMillis(1));
-    }
-
-    @Test
-    @Timeout(30)
-    void aCopyDoesNotYieldToTheReaderOfAnotherVolume() throws Exception {
-        var _ = withBusyReader();
-        copy(schedule.newShare(), Duration.ofSeconds(1));
+        assertEquals(1000, pages.get());
     }
 }
