@@ -37,7 +37,7 @@ public final class OptionsPage {
 
             - SIZE is a number of bytes, with an optional unit: `512MiB`, `2GiB`, `1TiB`. A rate is a SIZE per second.
             - PERIOD is a whole number with a unit: `30s`, `5min`, `1h`, `1d`, `1w`. A DURATION may also be 0, or a number of seconds without a unit.
-            - Every command with `--wait` also accepts `--no-wait`. If the cluster does the work, `--timeout` limits the wait, and implies `--wait`.
+            - A command with `--wait` waits by default, unless noted, and accepts `--no-wait`. If the cluster does the work, `--timeout` limits the wait, and implies `--wait`.
               After it, the exit code is 1 and the work continues, except that `snapshot create` keeps no snapshot.
             - If the command itself does the work, as in `backup restore`, `--no-wait` leaves it to a background process, and prints a temporary
               directory. That gets the files `output`, `errors` and finally `exit-code`. The process ends with its container or systemd unit.
@@ -48,6 +48,12 @@ public final class OptionsPage {
     /** Matches a description that ends with its default in parentheses. */
     private static final Pattern NAMED_DEFAULT =
             Pattern.compile("(.*?) \\(default: ([^()]+)\\)\\.");
+
+    /** Parts of descriptions that the page states once for all options. */
+    private static final String INHERITED =
+            " for a new volume; a clone or a restored volume inherits it";
+
+    private static final String WAITS = " This is the default.";
 
     /** Matches an environment variable in the launcher's header comment. */
     private static final Pattern VARIABLE = Pattern.compile("#   ([A-Z0-9_]{4,}) +(.*)");
@@ -104,7 +110,9 @@ public final class OptionsPage {
 
     /** Of several options with one name, only the one that most commands have can be shared. */
     private void sharedOptions(List<CommandSpec> commands) {
-        page.append("\n## Shared options\n\nEach command below names those that it accepts.\n\n");
+        page.append("\n## Shared options\n\nEach command below names those that it accepts. ");
+        page.append(
+                "Clones and restored volumes inherit the settings from `--mirrors` to `--compression`.\n\n");
         List<Option> all = commands.stream().flatMap(OptionsPage::options).toList();
         for (Option option : all) {
             int uses = Collections.frequency(all, option);
@@ -189,9 +197,11 @@ public final class OptionsPage {
                             "${COMPLETION-CANDIDATES}",
                             String.join(", ", option.completionCandidates()));
         }
-        Matcher named = NAMED_DEFAULT.matcher(what);
+        Matcher named = NAMED_DEFAULT.matcher(what.replace(INHERITED, ""));
         if (named.matches()) {
             what = "%s. Default: %s.".formatted(named.group(1), named.group(2));
+        } else if (option.longestName().equals("--wait")) {
+            what = what.endsWith(WAITS) ? what.replace(WAITS, "") : what + " Default: off.";
         } else if (option.required()) {
             what += " Required.";
         }

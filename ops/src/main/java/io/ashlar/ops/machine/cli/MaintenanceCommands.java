@@ -27,7 +27,7 @@ public record MaintenanceCommands(Session session) {
             name = "enter",
             description = {
                 "Puts a server into maintenance mode, and returns when it can be stopped.",
-                "The server hands its leases over and gets no new mirrors, and its mirrors are not rebuilt while it is down. The command is refused if a volume would lose its last spare copy or fall below its --min-copies, or if an NVMe host would lose its last path. Repeat it to extend the time."
+                "The command is refused if a volume would lose its last spare copy or fall below its --min-copies, or if an NVMe host would lose its last path. Repeat it to extend the time."
             })
     void enter(
             @Parameters(paramLabel = "NAME") String server,
@@ -70,7 +70,7 @@ public record MaintenanceCommands(Session session) {
     @Command(
             name = "exit",
             description =
-                    "Waits for a server to return, ends its maintenance mode, and waits until its mirrors are in sync and its NVMe hosts have reconnected.")
+                    "Ends a server's maintenance mode when it is back, and waits for its mirrors and NVMe hosts.")
     void exit(@Parameters(paramLabel = "NAME") String server) {
         Wait wait = session.newWait();
 

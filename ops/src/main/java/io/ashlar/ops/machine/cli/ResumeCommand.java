@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         name = "resume",
         description = {
             "Resumes the volumes that wait for a server which has not returned after a power cut.",
-            "It lists the volumes and asks once. They keep all flushed writes. The exit code is 1 if a volume stays unavailable."
+            "They keep all flushed writes. The exit code is 1 if a volume stays unavailable."
         })
 public final class ResumeCommand implements Callable<Integer> {
 

@@ -118,8 +118,7 @@ public final class ServerCommand implements Runnable, CheckedOptions {
             names = "--advertise-peer",
             paramLabel = "HOST:PORT",
             description =
-                    "The address that other servers connect to, if it differs from "
-                            + "--peer: in a container, behind NAT, or when listening on 0.0.0.0.")
+                    "The address that other servers connect to, if it differs from --peer, as behind NAT.")
     private Optional<HostPort> advertisePeer = Optional.empty();
 
     @Option(
@@ -162,9 +161,7 @@ public final class ServerCommand implements Runnable, CheckedOptions {
             names = "--nbd-access",
             paramLabel = "FILE",
             description =
-                    "A file of access rules, one 'CLIENT VOLUME rw|ro|none' per line. "
-                            + "CLIENT is a certificate's common name or 'anonymous', and * "
-                            + "matches any client or volume.")
+                    "A file of access rules, one 'CLIENT VOLUME rw|ro|none' per line. CLIENT is a certificate's common name, 'anonymous' or *.")
     private Optional<Path> nbdAccess = Optional.empty();
 
     @Mixin private final NvmeOptions nvme = new NvmeOptions();
@@ -210,7 +207,7 @@ public final class ServerCommand implements Runnable, CheckedOptions {
             description =
                     "The off-heap memory that each device adds to the server's cache of block maps. "
                             + "The map needs 4KiB for each 1MiB of data; what does not fit is read from disk on demand"
-                            + " (default: 1GiB, or more or less, depending on the memory).")
+                            + " (default: about 1GiB, depending on the memory).")
     private Optional<ByteSize> mapMemory = Optional.empty();
 
     @Option(

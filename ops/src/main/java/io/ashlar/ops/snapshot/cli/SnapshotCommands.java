@@ -76,8 +76,7 @@ public record SnapshotCommands(Session session, Confirmation confirmation) {
     @Command(
             name = "create",
             description = {
-                "Takes snapshots of volumes, which may be in use, and waits until "
-                        + "they are durable.",
+                "Takes snapshots of volumes, which may be in use.",
                 "Up to 100 volumes that are named together are captured at one "
                         + "instant, which pauses their writes for at most 0.5 s in each of up to three attempts. If any "
                         + "snapshot times out, none is kept."
@@ -247,7 +246,7 @@ public record SnapshotCommands(Session session, Confirmation confirmation) {
     @Command(
             name = "clone",
             description = {
-                "Creates a writable volume from a snapshot. It is usable immediately.",
+                "Creates a writable volume from a snapshot at once.",
                 "The parent snapshot and its volume can be deleted at any time."
             })
     void clone(
@@ -314,8 +313,7 @@ public record SnapshotCommands(Session session, Confirmation confirmation) {
             description = {
                 "Reverts a volume to one of its snapshots by rewriting the blocks "
                         + "that changed since.",
-                "It asks for confirmation on a terminal, and keeps the volume's "
-                        + "previous content in a new snapshot."
+                "A new snapshot keeps the previous content."
             })
     void revert(
             @Parameters(paramLabel = "VOLUME@NAME") SnapshotName name,
@@ -357,7 +355,7 @@ public record SnapshotCommands(Session session, Confirmation confirmation) {
             name = "delete",
             description =
                     "Deletes a snapshot, and frees its space in the background once no"
-                            + " clone needs it. It asks for confirmation on a terminal.")
+                            + " clone needs it.")
     void delete(
             @Parameters(paramLabel = "VOLUME@NAME") SnapshotName name,
             @Option(names = "--yes", description = "Does not ask for confirmation.") boolean yes) {

@@ -13,8 +13,7 @@ public final class OverwriteOptions {
 
     @Option(
             names = "--no-snapshot",
-            description =
-                    "Keeps no snapshot of the volume's old content, for example because the cluster has no free space for it.")
+            description = "Keeps no snapshot of the volume's old content, which saves space.")
     private boolean noSnapshot;
 
     public OverwritePolicy policy() {

@@ -88,10 +88,7 @@ public record VolumeCommands(Session session) {
 
     @Command(name = "create", description = "Creates an empty volume.")
     void create(
-            @Parameters(
-                            paramLabel = "NAME",
-                            description = "The volume's name. No existing volume may have it.")
-                    String name,
+            @Parameters(paramLabel = "NAME", description = "The new volume's name.") String name,
             @Option(
                             names = "--size",
                             required = true,
@@ -105,8 +102,7 @@ public record VolumeCommands(Session session) {
                             defaultValue = "0",
                             paramLabel = "SIZE",
                             description =
-                                    "The size of the extents, the units in which the volume is placed "
-                                            + "on servers (default: 16GiB).")
+                                    "The size of the units in which the volume is placed on servers (default: 16GiB).")
                     ByteSize extentSize,
             @Option(
                             names = "--block-size",
@@ -188,8 +184,7 @@ public record VolumeCommands(Session session) {
                             names = "--limit",
                             paramLabel = "N",
                             description =
-                                    "Lists at most N volumes. If there are more, the JSON field 'next' "
-                                            + "has the name to pass to --after.")
+                                    "Lists at most N volumes. Pass the JSON field 'next' to --after for more.")
                     Optional<Integer> limit,
             @Option(
                             names = "--after",
@@ -282,8 +277,7 @@ public record VolumeCommands(Session session) {
             @Parameters(paramLabel = "NAME") String name,
             @Option(
                             names = "--deleted",
-                            description =
-                                    "Also finds a deleted volume that is kept for the undelete period, its snapshots or their clones.")
+                            description = "Also finds a deleted volume that still takes space.")
                     boolean deleted) {
 
         session.print(
@@ -321,9 +315,8 @@ public record VolumeCommands(Session session) {
     @Command(
             name = "set",
             description = {
-                "Changes a volume's settings without disrupting its clients. If one is refused, none is changed.",
-                "Settings that are not given stay unchanged. Mirrors are added, moved or "
-                        + "removed in the background."
+                "Changes the given settings of a volume without disrupting its clients. If one is refused, none is changed.",
+                "Mirrors are added, moved or removed in the background."
             })
     void set(
             @Mixin IfMatchOption condition,
@@ -341,8 +334,8 @@ public record VolumeCommands(Session session) {
     @Command(
             name = "rename",
             description = {
-                "Renames a volume without disrupting its clients. It keeps its id, snapshots and schedules.",
-                "If the volume was ever attached, its old name stays reserved, and NBD clients still reach it under that name. Access rules and existing backups are not renamed."
+                "Renames a volume without disrupting its clients.",
+                "If it was ever attached, NBD clients still reach it under its old name. Access rules and existing backups are not renamed."
             })
     void rename(
             @Mixin IfMatchOption condition,
@@ -406,8 +399,7 @@ public record VolumeCommands(Session session) {
     @Command(
             name = "rekey",
             description = {
-                "Rotates the master key: rewraps volume keys with the first master "
-                        + "key in a file.",
+                "Rewraps volume keys with the first master key in a file.",
                 "The file must also contain the master key that wraps them now. "
                         + "Clients are not affected, and no data is rewritten."
             })
@@ -519,7 +511,7 @@ public record VolumeCommands(Session session) {
             description = {
                 "Writes a disk image to a volume, starting at offset 0.",
                 "If the volume has data, the image is read first, and a snapshot keeps the old content.",
-                "With --live, creates a volume from an NBD export instead. It is usable at once, and a runner copies the data in the background."
+                "With --live, creates a volume from an NBD export, which a runner copies while the volume is in use."
             })
     void importImage(
             @Parameters(paramLabel = "NAME") String name,
@@ -533,8 +525,7 @@ public record VolumeCommands(Session session) {
                             names = "--format",
                             paramLabel = "FORMAT",
                             description = {
-                                "The image's format: raw, qcow2, vmdk, vhdx, vdi, vpc or any other "
-                                        + "that qemu-img reads.",
+                                "The image's format: raw, qcow2, vmdk or any other that qemu-img reads.",
                                 "An image of no recognised format is treated as raw (default: "
                                         + "detected)."
                             })
@@ -682,12 +673,7 @@ public record VolumeCommands(Session session) {
                             description =
                                     "Frees its space at once, without keeping it for the undelete period.")
                     boolean purge,
-            @Option(
-                            names = "--yes",
-                            description =
-                                    "Does not ask for confirmation. The prompt appears only in an "
-                                            + "interactive shell, never in a script.")
-                    boolean yes) {
+            @Option(names = "--yes", description = "Does not ask for confirmation.") boolean yes) {
         if (!yes) {
             Terminal.confirm(
                     session,
@@ -734,7 +720,7 @@ public record VolumeCommands(Session session) {
     @Command(
             name = "undelete",
             description =
-                    "Brings a deleted volume back within the undelete period, with its id, snapshots, settings, labels and schedules. It has no publications.")
+                    "Brings a deleted volume back within the undelete period, without its publications.")
     void undelete(
             @Parameters(
                             paramLabel = "NAME",
@@ -767,11 +753,7 @@ public record VolumeCommands(Session session) {
                                     "The name that it had, or NAME~ID if several deleted volumes had it.")
                     Optional<String> name,
             @Option(names = "--all", description = "Purges all deleted volumes.") boolean all,
-            @Option(
-                            names = "--yes",
-                            description =
-                                    "Does not ask for confirmation. The prompt appears only in an interactive shell, never in a script.")
-                    boolean yes) {
+            @Option(names = "--yes", description = "Does not ask for confirmation.") boolean yes) {
         if (all == name.isPresent()) {
             throw new StorageException(ErrorCode.INVALID, "name one deleted volume, or add --all");
         }
