@@ -1,5 +1,8 @@
 package io.ashlar.common.error;
 
+import java.util.Optional;
+import java.util.function.Supplier;
+
 /**
  * An operational failure, with an error code and a message that names the affected object and says
  * what to do. Only the outermost code of an event loop or request handler catches it. That code
@@ -34,4 +37,12 @@ public final class StorageException extends RuntimeException {
     public ErrorCode code() {
         return code;
     }
+
+/** Returns a request's result; empty if the request fails with the {@code expected} code. */
+public static <T> Optional<T> unless(ErrorCode expected, Supplier<T> request) {
+try { return Optional.of(request.get()); } catch (StorageException e) { if (e.code != expected) { throw e; } return Optional.empty(); } }
+
+/** Runs a request, and ignores a failure with the {@code expected} code. */
+public static void ignoring(ErrorCode expected, Runnable request) {
+var _ = unless(expected, () -> { request.run(); return true; }); }
 }

@@ -113,14 +113,7 @@ public interface MetadataClient extends AutoCloseable {
 
     /** Runs a query for one volume; empty if there is no such volume. */
     default Optional<VolumeView> findView(Query query) {
-        try {
-            return Optional.of(ask(query, Answer.Volume.class).view());
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.NOT_FOUND) {
-                throw e;
-            }
-            return Optional.empty();
-        }
+        return StorageException.unless(ErrorCode.NOT_FOUND, () -> ask(query, Answer.Volume.class).view());
     }
 
     /** Reads a volume's row by name, if it exists. */

@@ -23,14 +23,7 @@ public final class Rejections {
      * 0.3.0 does that while one of its peers has not answered.
      */
     public static <T> Optional<T> ifSupported(Supplier<T> request) {
-        try {
-            return Optional.of(request.get());
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.WRONG_VERSION) {
-                throw e;
-            }
-            return Optional.empty();
-        }
+        return StorageException.unless(ErrorCode.WRONG_VERSION, request);
     }
 
     /** Returns the refusal to delete a protected volume. */

@@ -68,13 +68,6 @@ public record FreeSpace(MetadataClient cluster, Predicate<DeviceId> devices) {
 
     /** Returns the result of a request, or nothing if it fails with {@code NO_SPACE}. */
     public static <T> Optional<T> attempt(Supplier<T> request) {
-        try {
-            return Optional.of(request.get());
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.NO_SPACE) {
-                throw e;
-            }
-            return Optional.empty();
-        }
+        return StorageException.unless(ErrorCode.NO_SPACE, request);
     }
 }

@@ -93,18 +93,20 @@ final class ReplicaRepair {
 
     private static boolean canRead(PointSide source, int volume, LostRange range) {
         long length = Math.min(range.length(), source.size(volume) - range.offset());
-        try {
-            return length <= 0
-                    || source.reader(volume)
-                                    .read(List.of(new ChangedRange(range.offset(), length, true)))
-                                    .length
-                            == length;
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.IO) {
-                throw e;
-            }
-            return false;
-        }
+        return length <= 0
+                || StorageException.unless(
+                                ErrorCode.IO,
+                                () ->
+                                        source.reader(volume)
+                                                        .read(
+                                                                List.of(
+                                                                        new ChangedRange(
+                                                                                range.offset(),
+                                                                                length,
+                                                                                true)))
+                                                        .length
+                                                == length)
+                        .orElse(false);
     }
 
     /** Called when a transfer has ended in a point. */

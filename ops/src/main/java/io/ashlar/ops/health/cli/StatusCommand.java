@@ -59,14 +59,11 @@ public final class StatusCommand implements Runnable {
     }
 
     private static ClusterVersion version(MetadataClient metadata) {
-        try {
-            return metadata.ask(new ShowVersions(), Answer.Versions.class).clusterVersion();
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.DENIED) {
-                throw e;
-            }
-            return ClusterVersion.V0_3_0; // whose API does not relay the query
-        }
+        return StorageException.unless(
+                        ErrorCode.DENIED,
+                        () -> metadata.ask(new ShowVersions(), Answer.Versions.class))
+                .map(Answer.Versions::clusterVersion)
+                .orElse(ClusterVersion.V0_3_0); // whose API does not relay the query
     }
 
     private static PeerReport report(PeerState peer, Answer.Status status) {

@@ -179,13 +179,9 @@ record VolumeSchedules(ClusterCalls cluster) {
     }
 
     private void remove(Command removal) {
-        try {
-            cluster.submit(removal, Answer.Done.class);
-        } catch (StorageException e) {
-            // A selector's schedule has replaced that of the class, and cannot be removed.
-            if (e.code() != ErrorCode.CONFLICT) {
-                throw e;
-            }
-        }
+        // After a conflict, a selector's schedule has replaced that of the class, and cannot be
+        // removed.
+        StorageException.ignoring(
+                ErrorCode.CONFLICT, () -> cluster.submit(removal, Answer.Done.class));
     }
 }

@@ -98,13 +98,9 @@ public record HttpApi(URI server, Path account) implements Api {
         if (force) {
             options.put("gracePeriodSeconds", 0);
         }
-        try {
-            Optional<ObjectNode> _ = request("DELETE", object.path(), Optional.of(options));
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.CONFLICT) { // another object has the name now
-                throw e;
-            }
-        }
+        // After a conflict, another object has the name.
+        StorageException.ignoring(
+                ErrorCode.CONFLICT, () -> request("DELETE", object.path(), Optional.of(options)));
     }
 
     /** Empty if the object does not exist. */

@@ -55,17 +55,15 @@ public record Snapshots(ClusterCalls cluster, OperationLocks locks) {
                 () -> {
                     List<NamedSnapshot> found = NamedSnapshot.named(cluster, name);
                     if (found.isEmpty()) {
-                        try {
-                            cluster.take(
-                                    volumes.stream()
-                                            .map(volume -> new SnapshotName(volume, name))
-                                            .toList());
-                        } catch (StorageException e) {
-                            // The request of an interrupted call may have been applied just now.
-                            if (e.code() != ErrorCode.ALREADY_EXISTS) {
-                                throw e;
-                            }
-                        }
+                        // The request of an interrupted call may have been applied just now.
+                        StorageException.ignoring(
+                                ErrorCode.ALREADY_EXISTS,
+                                () ->
+                                        cluster.take(
+                                                volumes.stream()
+                                                        .map(volume ->
+                                                                new SnapshotName(volume, name))
+                                                        .toList()));
                         found = NamedSnapshot.named(cluster, name);
                     }
                     return checked(name, volumes, found);

@@ -123,16 +123,13 @@ public record Publishing(
         }
         locks.run(
                 volume,
-                () -> {
-                    try {
-                        ids(wanted.getNodeId()).forEach(publication(volume)::unpublish);
-                        publication(volume).awaitCoordinator();
-                    } catch (StorageException e) {
-                        if (e.code() != ErrorCode.NOT_FOUND) {
-                            throw e;
-                        }
-                    }
-                });
+                () ->
+                        StorageException.ignoring(
+                                ErrorCode.NOT_FOUND,
+                                () -> {
+                                    ids(wanted.getNodeId()).forEach(publication(volume)::unpublish);
+                                    publication(volume).awaitCoordinator();
+                                }));
     }
 
     /** The name of the node with this id; empty if it is not an id of this driver. */

@@ -79,13 +79,7 @@ public final class ClusterCalls implements ClusterAccess {
 
     /** Deletes a snapshot; does nothing if it does not exist. */
     public void delete(SnapshotName name) {
-        try {
-            submit(new Command.DeleteSnapshot(name.volume(), name.snapshot()), Answer.Done.class);
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.NOT_FOUND) {
-                throw e;
-            }
-        }
+        StorageException.ignoring(ErrorCode.NOT_FOUND, () -> submit(new Command.DeleteSnapshot(name.volume(), name.snapshot()), Answer.Done.class));
     }
 
     /**

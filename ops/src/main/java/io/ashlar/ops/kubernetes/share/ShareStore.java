@@ -115,13 +115,8 @@ public record ShareStore(
                 .filter(pod -> !Metadata.annotation(pod, SYNC_ANNOTATION).equals(now))
                 .ifPresent(pod -> {
                     Metadata.annotations(pod).put(SYNC_ANNOTATION, now);
-                    try {
-                        api.update(Kind.POD, pod);
-                    } catch (StorageException e) {
-                        if (e.code() != ErrorCode.CONFLICT) { // callers repeat it
-                            throw e;
-                        }
-                    }
+                    // Callers repeat it after a conflict.
+                    StorageException.ignoring(ErrorCode.CONFLICT, () -> api.update(Kind.POD, pod));
                 });
     }
 
