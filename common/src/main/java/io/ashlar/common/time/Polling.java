@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -84,6 +85,16 @@ public final class Polling {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Polls until a value is {@code done}, and returns it, or the last one after the timeout. */
+    public <T> T await(Duration timeout, Supplier<T> poll, Predicate<T> done) {
+        T value = poll.get();
+        while (!done.test(value) && !exceeds(timeout)) {
+            pause();
+            value = poll.get();
+        }
+        return value;
     }
 
     /** Waits until the next poll is due. Returns false after the timeout, or an interrupt. */

@@ -112,24 +112,25 @@ public final class ClusterUnits {
 
     /** Polls through failures, because the machine's agent may restart too. */
     UnitState await(Instance daemon, Predicate<UnitState> done) {
-        Polling polling = new Polling();
-        while (true) {
-            UnitState state = Answers.retryWhileUnavailable(() -> request(Action.SHOW, daemon));
-            if (done.test(state)) {
-                return state;
-            }
-            if (polling.exceeds(timeout)) {
-                throw new StorageException(
-                        ErrorCode.UNAVAILABLE,
-                        "%s is still %s after %d s: see 'journalctl -u %s -u ashlar-agent' there"
-                                .formatted(
-                                        daemon,
-                                        state.activeState(),
-                                        timeout.toSeconds(),
-                                        daemon.unit.unitName()));
-            }
-            polling.pause();
+        UnitState state =
+                new Polling()
+                        .await(
+                                timeout,
+                                () ->
+                                        Answers.retryWhileUnavailable(
+                                                () -> request(Action.SHOW, daemon)),
+                                done);
+        if (!done.test(state)) {
+            throw new StorageException(
+                    ErrorCode.UNAVAILABLE,
+                    "%s is still %s after %d s: see 'journalctl -u %s -u ashlar-agent' there"
+                            .formatted(
+                                    daemon,
+                                    state.activeState(),
+                                    timeout.toSeconds(),
+                                    daemon.unit.unitName()));
         }
+        return state;
     }
 
     private UnitState request(Action action, Instance daemon) {

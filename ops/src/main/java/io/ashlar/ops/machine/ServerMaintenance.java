@@ -112,14 +112,7 @@ public final class ServerMaintenance {
         if (row.nvme().isEmpty()) {
             return List.of();
         }
-        Polling reconnect = new Polling();
-        Answer.ServerPaths paths = paths();
-        while (paths.connecting()
-                && !polling.exceeds(timeout)
-                && !reconnect.exceeds(RECONNECT_TIMEOUT)) {
-            reconnect.pause();
-            paths = paths();
-        }
+        Answer.ServerPaths paths = new Polling().await(RECONNECT_TIMEOUT, this::paths, now -> !now.connecting() || polling.exceeds(timeout));
         List<String> messages = new ArrayList<>(paths.missing());
         if (paths.connecting()) {
             messages.add(
@@ -235,12 +228,7 @@ public final class ServerMaintenance {
     /** Polls until the condition holds or the time is up, and returns the last status. */
     private Answer.MaintenanceStatus await(Predicate<Answer.MaintenanceStatus> done) {
 
-        Answer.MaintenanceStatus status = status();
-        while (!done.test(status) && !polling.exceeds(timeout)) {
-            polling.pause();
-            status = status();
-        }
-        return status;
+        return polling.await(timeout, this::status, done);
     }
 
     /** Retries, because the metadata leader may be on the machine that reboots. */

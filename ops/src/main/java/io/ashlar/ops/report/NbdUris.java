@@ -54,16 +54,7 @@ public record NbdUris(Set<HostPort> tlsRequired) {
 
     /** Lists the servers. A new metadata leader has no reports, so this waits briefly for one. */
     public static Answer.Servers awaitReport(MetadataClient metadata) {
-        Polling polling = new Polling();
-        while (true) {
-            Answer.Servers cluster = metadata.serverDetails();
-            if (!cluster.reports().isEmpty()
-                    || cluster.servers().stream().noneMatch(row -> row.state() == ServerState.ALIVE)
-                    || polling.exceeds(REPORT_TIMEOUT)) {
-                return cluster;
-            }
-            polling.pause();
-        }
+        return new Polling().await(REPORT_TIMEOUT, metadata::serverDetails, cluster -> !cluster.reports().isEmpty() || cluster.servers().stream().noneMatch(row -> row.state() == ServerState.ALIVE));
     }
 
     public static String scheme(boolean tls) {

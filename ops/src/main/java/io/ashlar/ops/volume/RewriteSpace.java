@@ -139,16 +139,18 @@ final class RewriteSpace {
         if (StoredBytes.compresses(volume)) {
             return Long.MAX_VALUE; // the saving may have grown since the last report
         }
-        Polling polling = new Polling();
-        while (true) {
-            List<VolumeUsage> usage = SpaceQueries.volumes(cluster, List.of(volume.id()));
-            Optional<VolumeUsage.Bytes> bytes =
-                    usage.stream().findFirst().flatMap(VolumeUsage::bytes);
-            if (usage.isEmpty() || bytes.isPresent() || polling.exceeds(FreeSpace.STEADY)) {
-                return bytes.map(VolumeUsage.Bytes::saved).orElse(Long.MAX_VALUE);
-            }
-            polling.pause(); // a new leader has no sizes yet
-        }
+        // A new leader has no sizes yet.
+        List<VolumeUsage> usage =
+                new Polling()
+                        .await(
+                                FreeSpace.STEADY,
+                                () -> SpaceQueries.volumes(cluster, List.of(volume.id())),
+                                now -> now.isEmpty() || now.getFirst().bytes().isPresent());
+        return usage.stream()
+                .findFirst()
+                .flatMap(VolumeUsage::bytes)
+                .map(VolumeUsage.Bytes::saved)
+                .orElse(Long.MAX_VALUE);
     }
 
     /**

@@ -107,12 +107,7 @@ public final class VolumeOverride {
                         acceptZeros
                                 ? OverrideInSync.Loss.MISSING_BLOCKS
                                 : OverrideInSync.Loss.FLUSHED_WRITES);
-        Polling polling = new Polling();
-        Answer answer = metadata.submit(command);
-        while (awaitsReport(answer, report) && !polling.exceeds(REPORT_TIMEOUT)) {
-            polling.pause();
-            answer = metadata.submit(command);
-        }
+        Answer answer = new Polling().await(REPORT_TIMEOUT, () -> metadata.submit(command), now -> !awaitsReport(now, report));
         Answers.expect(answer, Answer.Done.class);
         return report;
     }
