@@ -9,13 +9,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -92,7 +90,7 @@ public final class LiveTables implements AutoCloseable {
 
     /** RocksDB's table files are immutable, so they are hard-linked. Other files are copied. */
     private void copy(Path checkpoint) throws IOException {
-        for (Path file : files(checkpoint)) {
+        for (Path file : FileTree.list(checkpoint)) {
             String name = file.getFileName().toString();
             Path copy = directory.resolve(name);
             if (name.endsWith(".sst")) {
@@ -100,12 +98,6 @@ public final class LiveTables implements AutoCloseable {
             } else if (!name.endsWith(".md5")) {
                 Files.copy(file, copy);
             }
-        }
-    }
-
-    private static List<Path> files(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.sorted().toList();
         }
     }
 

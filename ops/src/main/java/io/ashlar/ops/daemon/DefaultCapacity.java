@@ -1,5 +1,6 @@
 package io.ashlar.ops.daemon;
 
+import io.ashlar.common.file.FileTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -7,7 +8,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Decides how much of a file system a device takes if its size is not given. */
 public final class DefaultCapacity {
@@ -68,8 +68,7 @@ public final class DefaultCapacity {
     }
 
     private static boolean hasOthers(Path parent, Path own) throws IOException {
-        try (Stream<Path> entries = Files.list(parent)) {
-            return entries.anyMatch(entry -> !entry.equals(own) && !entry.endsWith("lost+found"));
-        }
+        return FileTree.list(parent).stream()
+                .anyMatch(entry -> !entry.equals(own) && !entry.endsWith("lost+found"));
     }
 }

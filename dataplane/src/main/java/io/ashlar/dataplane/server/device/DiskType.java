@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.server.device;
 
+import io.ashlar.common.file.FileTree;
 import io.ashlar.metadata.model.DeviceClass;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,10 +57,8 @@ final class DiskType {
         }
         Set<Optional<DeviceClass>> members = new HashSet<>();
         if (Files.isDirectory(disk.resolve("slaves"))) {
-            try (Stream<Path> lower = Files.list(disk.resolve("slaves"))) {
-                for (Path member : lower.toList()) {
-                    members.add(ofBlockDevice(member));
-                }
+            for (Path member : FileTree.list(disk.resolve("slaves"))) {
+                members.add(ofBlockDevice(member));
             }
         }
         return members.size() == 1 ? members.iterator().next() : Optional.empty();

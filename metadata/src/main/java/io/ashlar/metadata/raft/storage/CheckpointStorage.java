@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -62,7 +61,7 @@ public final class CheckpointStorage implements StateMachineStorage {
         restore();
         Files.createDirectories(checkpoints());
         FileTree.delete(getTmpDir().toPath());
-        for (Path left : list(checkpoints())) {
+        for (Path left : FileTree.list(checkpoints())) {
             if (entry(left).isEmpty()) {
                 FileTree.delete(left);
             }
@@ -78,7 +77,7 @@ public final class CheckpointStorage implements StateMachineStorage {
     public static Optional<TermIndex> newest(Path root) throws IOException {
         Path directory = root.resolve(DIRECTORY);
         return Files.isDirectory(directory)
-                ? list(directory).stream()
+                ? FileTree.list(directory).stream()
                         .flatMap(path -> entry(path).stream())
                         .max(Comparator.naturalOrder())
                 : Optional.empty();
@@ -98,7 +97,7 @@ public final class CheckpointStorage implements StateMachineStorage {
      * directory must be restored.
      */
     private void restore() throws IOException {
-        for (Path old : list(root).reversed()) {
+        for (Path old : FileTree.list(root).reversed()) {
             if (old.getFileName().toString().startsWith(DIRECTORY + ".tmp")) {
                 if (Files.exists(checkpoints())) {
                     FileTree.delete(old);
@@ -126,7 +125,7 @@ public final class CheckpointStorage implements StateMachineStorage {
      * @param transfer Ratis' request id for the new transfer
      */
     void deleteTransfersExcept(String transfer) throws IOException {
-        for (Path received : list(getTmpDir().toPath())) {
+        for (Path received : FileTree.list(getTmpDir().toPath())) {
             if (!received.getFileName().toString().equals("snapshot-" + transfer)) {
                 FileTree.delete(received);
             }
@@ -169,7 +168,7 @@ public final class CheckpointStorage implements StateMachineStorage {
 
     private List<Checkpoint> all() throws IOException {
         List<Checkpoint> all = new ArrayList<>();
-        for (Path directory : list(checkpoints())) {
+        for (Path directory : FileTree.list(checkpoints())) {
             Optional<TermIndex> entry = entry(directory);
             if (entry.isPresent()) {
                 all.add(checkpoint(entry.get(), directory));
@@ -181,7 +180,7 @@ public final class CheckpointStorage implements StateMachineStorage {
 
     private static Checkpoint checkpoint(TermIndex entry, Path directory) throws IOException {
         List<FileInfo> files = new ArrayList<>();
-        for (Path file : list(directory)) {
+        for (Path file : FileTree.list(directory)) {
             if (!file.getFileName().toString().endsWith(".md5")) {
                 files.add(fileInfo(file));
             }
@@ -219,11 +218,5 @@ public final class CheckpointStorage implements StateMachineStorage {
     @Override
     public File getTmpDir() {
         return root.resolve("tmp").toFile();
-    }
-
-    private static List<Path> list(Path directory) throws IOException {
-        try (Stream<Path> entries = Files.list(directory)) {
-            return entries.sorted().toList();
-        }
     }
 }

@@ -3,6 +3,7 @@ package io.ashlar.ops.health.support;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.file.FileTree;
 import io.ashlar.ops.cli.config.OptionsFile;
 import io.ashlar.ops.systemd.Systemctl;
 import io.ashlar.ops.tool.Tool;
@@ -17,7 +18,6 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Lists what a support bundle says about this machine: its state, configuration and logs. */
@@ -96,12 +96,7 @@ public final class MachineEntries {
     }
 
     private static List<Path> children(Path directory) throws IOException {
-        if (Files.notExists(directory)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.sorted().toList();
-        }
+        return Files.notExists(directory) ? List.of() : FileTree.list(directory);
     }
 
     private static String system() throws IOException {

@@ -59,14 +59,14 @@ final class RecoveryRecords {
         Path parent = layout.recovery();
         SpareDirectories spares = layout.spares();
         Path own = ShareLayout.directory(parent).resolve(Long.toString(share.id()));
-        for (Path other : ShareLayout.entries(parent)) {
+        for (Path other : FileTree.list(parent)) {
             if (!other.equals(own)) {
                 FileTree.delete(other);
             }
         }
         Path current = ShareLayout.directory(ShareLayout.directory(own).resolve(CURRENT));
-        List<Path> found = new ArrayList<>(ShareLayout.entries(current));
-        found.addAll(ShareLayout.entries(ShareLayout.directory(own.resolve(PREVIOUS))));
+        List<Path> found = new ArrayList<>(FileTree.list(current));
+        found.addAll(FileTree.list(ShareLayout.directory(own.resolve(PREVIOUS))));
         Set<String> wanted = new LinkedHashSet<>();
         for (Path record : found) {
             List<String> names = variants(record.getFileName().toString(), share);
@@ -103,7 +103,7 @@ final class RecoveryRecords {
      */
     static boolean hasRemovedClient(Path own, Share before, Share after) throws IOException {
         Share removed = before.without((node, _) -> after.clients().containsKey(node));
-        return ShareLayout.entries(own.resolve(CURRENT)).stream()
+        return FileTree.list(own.resolve(CURRENT)).stream()
                 .anyMatch(record -> !variants(record.getFileName().toString(), removed).isEmpty());
     }
 

@@ -1,12 +1,12 @@
 package io.ashlar.ops.kubernetes.nfs;
 
+import io.ashlar.common.file.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The directories of a shared volume. The clients' files are in {@code .ashlar-share/export}, so
@@ -55,7 +55,7 @@ public record ShareLayout(Path root) {
         Path incoming = home().resolve("incoming");
         directory(home());
         directory(incoming);
-        for (Path entry : entries(root)) {
+        for (Path entry : FileTree.list(root)) {
             if (!Set.of(HOME, "lost+found").contains(entry.getFileName().toString())) {
                 Files.move(entry, incoming.resolve(entry.getFileName()));
             }
@@ -71,11 +71,5 @@ public record ShareLayout(Path root) {
         return Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
                 ? path
                 : Files.createDirectory(path);
-    }
-
-    static List<Path> entries(Path directory) throws IOException {
-        try (Stream<Path> entries = Files.list(directory)) {
-            return entries.toList();
-        }
     }
 }

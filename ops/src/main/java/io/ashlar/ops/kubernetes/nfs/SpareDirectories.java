@@ -1,5 +1,6 @@
 package io.ashlar.ops.kubernetes.nfs;
 
+import io.ashlar.common.file.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -56,6 +57,6 @@ record SpareDirectories(Path parent) {
     }
 
     private List<Path> list() throws IOException {
-        return exist() ? ShareLayout.entries(parent) : List.of();
+        return exist() ? FileTree.list(parent) : List.of();
     }
 }

@@ -2,11 +2,11 @@ package io.ashlar.ops.kubernetes.node;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.file.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Moves storage daemons out of the node plugin's control group. A container runtime kills every
@@ -44,11 +44,9 @@ public record Cgroups(Path root) {
         if (Files.exists(root.resolve(PROCESSES))) {
             return List.of(root);
         }
-        try (Stream<Path> children = Files.list(root)) {
-            return children.filter(child -> Files.exists(child.resolve(PROCESSES))).toList();
-        } catch (IOException e) {
-            throw FileSystems.failure(root, e);
-        }
+        return FileSystems.access(root, () -> FileTree.list(root)).stream()
+                .filter(child -> Files.exists(child.resolve(PROCESSES)))
+                .toList();
     }
 
     /** A new version 1 cpuset accepts no process until it has processors and memory nodes. */

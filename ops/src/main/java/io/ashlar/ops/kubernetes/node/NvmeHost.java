@@ -6,6 +6,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.file.FileTree;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.ops.attach.NvmeDevice;
 import java.io.IOException;
@@ -22,7 +23,6 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Linux's NVMe over TCP host, controlled through {@code /dev/nvme-fabrics} and sysfs. The kernel
@@ -240,8 +240,8 @@ public final class NvmeHost {
     }
 
     private static List<Path> entries(Path directory) {
-        try (Stream<Path> all = Files.list(directory)) {
-            return all.sorted().toList();
+        try {
+            return FileTree.list(directory);
         } catch (NoSuchFileException _) {
             return List.of();
         } catch (IOException e) {
