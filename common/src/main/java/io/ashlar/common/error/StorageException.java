@@ -33,16 +33,43 @@ public final class StorageException extends RuntimeException {
         return new StorageException(ErrorCode.IO, what + ": " + Reason.of(cause), cause);
     }
 
+    /** Creates an {@code INVALID} failure. */
+    public static StorageException invalid(String message) {
+        return new StorageException(ErrorCode.INVALID, message);
+    }
+
+    /** Throws an {@code INVALID} failure with this message unless the condition holds. */
+    public static void require(boolean condition, String message) {
+        if (!condition) {
+            throw invalid(message);
+        }
+    }
+
     /** Returns the error code. */
     public ErrorCode code() {
         return code;
     }
 
-/** Returns a request's result; empty if the request fails with the {@code expected} code. */
-public static <T> Optional<T> unless(ErrorCode expected, Supplier<T> request) {
-try { return Optional.of(request.get()); } catch (StorageException e) { if (e.code != expected) { throw e; } return Optional.empty(); } }
+    /** Returns a request's result; empty if the request fails with the {@code expected} code. */
+    public static <T> Optional<T> unless(ErrorCode expected, Supplier<T> request) {
+        try {
+            return Optional.of(request.get());
+        } catch (StorageException e) {
+            if (e.code != expected) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
 
-/** Runs a request, and ignores a failure with the {@code expected} code. */
-public static void ignoring(ErrorCode expected, Runnable request) {
-var _ = unless(expected, () -> { request.run(); return true; }); }
+    /** Runs a request, and ignores a failure with the {@code expected} code. */
+    public static void ignoring(ErrorCode expected, Runnable request) {
+        var _ =
+                unless(
+                        expected,
+                        () -> {
+                            request.run();
+                            return true;
+                        });
+    }
 }

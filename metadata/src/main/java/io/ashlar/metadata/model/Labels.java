@@ -1,6 +1,7 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.error.ErrorCode;
+import static io.ashlar.common.error.StorageException.invalid;
+
 import io.ashlar.common.error.StorageException;
 import java.util.Collections;
 import java.util.Map;
@@ -99,9 +100,5 @@ public final class Labels {
         return labels.isEmpty()
                 ? Map.of()
                 : Collections.unmodifiableMap(new TreeMap<>(Map.copyOf(labels)));
-    }
-
-    private static StorageException invalid(String message) {
-        return new StorageException(ErrorCode.INVALID, message);
     }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.ops.cli;
 
+import static io.ashlar.common.error.StorageException.invalid;
+
 import io.ashlar.common.config.PinnedAuthority;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -148,9 +150,5 @@ final class LoginCommand implements Runnable {
                         invalid(
                                 "no token was given: add --token-file FILE, or --token-file - for standard input, or set "
                                         + TOKEN_VARIABLE));
-    }
-
-    private static StorageException invalid(String message) {
-        return new StorageException(ErrorCode.INVALID, message);
     }
 }

@@ -1,9 +1,9 @@
 package io.ashlar.ops.replication;
 
+import static io.ashlar.common.error.StorageException.require;
+
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.config.PinnedAuthority;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -91,11 +91,5 @@ public record RemoteChange(
                                 && Utf8.isOneLine(path)),
                 "the files of a remote need absolute paths");
         return path;
-    }
-
-    private static void require(boolean holds, String rule) {
-        if (!holds) {
-            throw new StorageException(ErrorCode.INVALID, rule);
-        }
     }
 }

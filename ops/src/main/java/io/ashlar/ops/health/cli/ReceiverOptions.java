@@ -1,10 +1,10 @@
 package io.ashlar.ops.health.cli;
 
+import static io.ashlar.common.error.StorageException.require;
+
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.SystemAuthorities;
 import io.ashlar.common.config.TextFile;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.health.notify.ReceiverSettings;
 import io.ashlar.ops.health.notify.ReceiverSettings.Kind;
 import java.nio.file.Path;
@@ -185,11 +185,5 @@ final class ReceiverOptions {
         List<String> certificates = SystemAuthorities.blocks(file);
         require(!certificates.isEmpty(), file + " has no certificate in PEM format");
         return String.join("\n", certificates) + "\n";
-    }
-
-    private static void require(boolean condition, String usage) {
-        if (!condition) {
-            throw new StorageException(ErrorCode.INVALID, usage);
-        }
     }
 }

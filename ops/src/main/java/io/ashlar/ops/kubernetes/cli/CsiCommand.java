@@ -1,8 +1,8 @@
 package io.ashlar.ops.kubernetes.cli;
 
+import static io.ashlar.common.error.StorageException.invalid;
+
 import io.ashlar.common.crypt.MasterKeys;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.daemon.Daemon;
@@ -159,9 +159,5 @@ public final class CsiCommand implements Runnable {
             throw invalid("--endpoint '" + endpoint + "' is not " + SCHEME + "/PATH");
         }
         return Path.of(endpoint.substring(SCHEME.length()));
-    }
-
-    private static StorageException invalid(String message) {
-        return new StorageException(ErrorCode.INVALID, message);
     }
 }

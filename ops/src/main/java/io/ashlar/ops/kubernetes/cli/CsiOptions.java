@@ -1,9 +1,9 @@
 package io.ashlar.ops.kubernetes.cli;
 
+import static io.ashlar.common.error.StorageException.invalid;
+
 import io.ashlar.common.config.Period;
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.backup.store.BackupStoreAccess;
 import io.ashlar.ops.backup.store.NamedStores;
 import io.ashlar.ops.backup.store.StoreLocation;
@@ -127,9 +127,5 @@ final class CsiOptions {
                     "--share-template: cannot read %s as JSON: %s".formatted(file, Reason.of(e)));
         }
         throw invalid("--share-template: %s has no spec.containers".formatted(file));
-    }
-
-    private static StorageException invalid(String message) {
-        return new StorageException(ErrorCode.INVALID, message);
     }
 }

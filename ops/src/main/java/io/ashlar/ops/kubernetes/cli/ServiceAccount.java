@@ -1,8 +1,8 @@
 package io.ashlar.ops.kubernetes.cli;
 
-import io.ashlar.common.error.ErrorCode;
+import static io.ashlar.common.error.StorageException.invalid;
+
 import io.ashlar.common.error.Reason;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.kubernetes.client.Api;
 import io.ashlar.ops.kubernetes.client.HttpApi;
 import java.io.IOException;
@@ -41,9 +41,5 @@ record ServiceAccount(Path directory) {
             throw invalid(
                     "--service-account needs the API server's address in KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT, as in a pod");
         }
-    }
-
-    private static StorageException invalid(String message) {
-        return new StorageException(ErrorCode.INVALID, message);
     }
 }

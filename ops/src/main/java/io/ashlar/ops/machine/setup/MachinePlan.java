@@ -1,9 +1,9 @@
 package io.ashlar.ops.machine.setup;
 
+import static io.ashlar.common.error.StorageException.require;
+
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.ShellWord;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.ops.authority.Applicant;
 import java.util.ArrayList;
@@ -61,12 +61,6 @@ public record MachinePlan(
         }
         HostPort parsed = new HostPort(address, 0);
         return !parsed.isWildcard() && (parsed.isLiteral() || !address.contains(":"));
-    }
-
-    private static void require(boolean condition, String message) {
-        if (!condition) {
-            throw new StorageException(ErrorCode.INVALID, message);
-        }
     }
 
     boolean isMember() {
