@@ -5,7 +5,6 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +31,7 @@ final class MissingMirrors {
                 inSync(view.extents(), view.locations()),
                 server -> {
                     ServerRow row = view.servers().get(server);
-                    return row != null && row.state() == ServerState.ALIVE;
+                    return row != null && row.alive();
                 });
     }
 

@@ -203,9 +203,7 @@ final class ExtentRepair {
     private boolean hasSuccessor(DeviceRow device) {
         return device.state() == DeviceState.FAILED
                 && Views.devicesOf(tables, device.server())
-                        .anyMatch(other ->
-                                other.state() == DeviceState.ONLINE
-                                        && other.path().equals(device.path()));
+                        .anyMatch(other -> other.online() && other.path().equals(device.path()));
     }
 
     /**

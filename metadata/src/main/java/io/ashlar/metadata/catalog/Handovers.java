@@ -15,7 +15,6 @@ import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
@@ -73,7 +72,7 @@ public final class Handovers {
                                         "no other server can take volume '%s': it must be alive, reachable, not draining and not in maintenance mode, and have the volume's master key if there is one"
                                                 .formatted(volume.name())));
         ServerRow row = Views.server(tables, to);
-        if (row.state() != ServerState.ALIVE) {
+        if (!row.alive()) {
             throw Refusal.unavailable("server '%s' is not alive; choose another".formatted(to));
         }
         if (row.inMaintenance() && !to.equals(from)) {

@@ -14,7 +14,6 @@ import io.ashlar.metadata.model.KnownSizes;
 import io.ashlar.metadata.model.ProbeReport;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Collections;
 import java.util.Comparator;
@@ -110,7 +109,7 @@ public final class Reachability {
         KnownPaths connected = paths.known(tables);
         for (ServerRow row : servers) {
             Optional.ofNullable(lastReports.get(row.id()))
-                    .filter(s -> row.state() == ServerState.ALIVE && s.nonce == row.nonce())
+                    .filter(s -> row.alive() && s.nonce == row.nonce())
                     .map(s -> current(tables, s.report))
                     .map(report ->
                             known.map(all -> report.withLoad(report.load().withSizes(all)))

@@ -3,7 +3,6 @@ package io.ashlar.metadata.catalog;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +49,7 @@ public final class Sessions {
      */
     public synchronized List<ServerRow> quiet(TablesView tables, long now) {
         return tables.servers().rows().stream()
-                .filter(row -> row.state() == ServerState.ALIVE)
+                .filter(ServerRow::alive)
                 .filter(row -> lastHeard(row).filter(at -> now - at > termNanos / 4).isPresent())
                 .toList();
     }

@@ -7,7 +7,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.KnownSizes;
 import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
@@ -140,7 +139,7 @@ final class SizeLedger {
         for (ServerRow row : servers) {
             removed.remove(row.id());
             Source source = sources.get(row.id());
-            if (source != null && row.state() == ServerState.ALIVE && source.nonce == row.nonce()) {
+            if (source != null && row.alive() && source.nonce == row.nonce()) {
                 live.add(source.id);
                 listed.addAll(source.listed);
             }

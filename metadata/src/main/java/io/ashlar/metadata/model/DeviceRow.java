@@ -59,6 +59,11 @@ public record DeviceRow(
                 false);
     }
 
+    /** Whether the device has not failed. */
+    public boolean online() {
+        return state == DeviceState.ONLINE;
+    }
+
     /** Returns a copy with this state. */
     public DeviceRow withState(DeviceState next) {
         return copy().with(DeviceRow::state, next).build();

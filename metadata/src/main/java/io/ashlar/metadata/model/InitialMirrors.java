@@ -27,7 +27,7 @@ public final class InitialMirrors {
         Set<ServerId> withDevice =
                 devices.stream()
                         .filter(device ->
-                                device.state() == DeviceState.ONLINE && !device.draining())
+                                device.online() && !device.draining())
                         .filter(device ->
                                 policy.deviceClass().isEmpty()
                                         || policy.deviceClass().equals(device.deviceClass()))

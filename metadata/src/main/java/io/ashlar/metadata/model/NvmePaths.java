@@ -73,7 +73,7 @@ public final class NvmePaths {
     }
 
     private static boolean isAlive(ServerRow server) {
-        return server.state() == ServerState.ALIVE;
+        return server.alive();
     }
 
     /** Rendezvous hashing: adding or removing a server changes at most one path of a volume. */

@@ -33,6 +33,11 @@ public record ServerRow(
         Optional<MaintenanceWindow> maintenance,
         Optional<NvmePort> nvme) {
 
+    /** Whether the server has a session. */
+    public boolean alive() {
+        return state == ServerState.ALIVE;
+    }
+
     /** Whether the server has a maintenance window that has not expired. */
     public boolean inMaintenance() {
         return maintenance.isPresent() && !maintenance.get().expired();
@@ -48,7 +53,7 @@ public record ServerRow(
      * in maintenance mode.
      */
     public boolean inService() {
-        return state == ServerState.ALIVE && !draining && !inMaintenance();
+        return alive() && !draining && !inMaintenance();
     }
 
     /** Returns a copy with this maintenance window. */

@@ -46,7 +46,7 @@ public record VolumeView(
     private boolean isAlive(Holder holder) {
         ServerRow server = servers.get(holder.server());
         return server != null
-                && server.state() == ServerState.ALIVE
+                && server.alive()
                 && server.nonce() == holder.nonce();
     }
 

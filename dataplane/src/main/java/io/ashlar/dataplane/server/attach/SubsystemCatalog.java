@@ -22,7 +22,6 @@ import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.PublishedSubsystem;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.net.InetAddress;
@@ -118,7 +117,7 @@ public final class SubsystemCatalog implements SubsystemDirectory {
     private List<Port> ports(List<PublishedSubsystem> subsystems) {
         Map<NvmePort, OptionalLong> processes = new HashMap<>();
         for (ServerRow row : servers.get()) {
-            if (row.state() == ServerState.ALIVE) {
+            if (row.alive()) {
                 row.nvme().ifPresent(port -> processes.put(port, OptionalLong.of(row.nonce())));
             }
         }

@@ -15,7 +15,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.HashSet;
@@ -104,7 +103,7 @@ public final class Maintenance {
             slow = DeviceRow.slowIds(found.devices());
             Set<ServerId> alive =
                     found.servers().stream()
-                            .filter(row -> row.state() == ServerState.ALIVE)
+                            .filter(ServerRow::alive)
                             .map(ServerRow::id)
                             .collect(Collectors.toSet());
             Set<ServerId> inMaintenance =

@@ -7,7 +7,6 @@ import io.ashlar.dataplane.net.LinkHandler;
 import io.ashlar.dataplane.net.PeerLink;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -64,7 +63,7 @@ public final class ReachabilityCheck implements AutoCloseable {
     public synchronized void poll(List<ServerRow> servers, long now) {
         Map<ServerId, ServerRow> alive = new HashMap<>();
         servers.stream()
-                .filter(row -> row.state() == ServerState.ALIVE && !row.id().equals(self))
+                .filter(row -> row.alive() && !row.id().equals(self))
                 .forEach(row -> alive.put(row.id(), row));
         targets.values()
                 .removeIf(known -> {

@@ -6,7 +6,6 @@ import io.ashlar.dataplane.net.Endpoint;
 import io.ashlar.metadata.model.ProbeReport;
 import io.ashlar.metadata.model.ProbeWindows;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.nio.file.Path;
@@ -135,7 +134,7 @@ public final class Prober implements AutoCloseable {
     /** A faulty link can cost a server its session, although it still answers small probes. */
     private boolean mayRun(ServerRow row) {
         Neighbour known = neighbours.get(row.id());
-        return row.state() == ServerState.ALIVE
+        return row.alive()
                 || row.id().equals(endpoint.self().server())
                 || (known != null && known.hasAnswered());
     }

@@ -174,10 +174,10 @@ final class ClusterModel {
         }
         for (ServerRow server : servers.values()) {
             ServerReport report = leader.report(server.id());
-            if (server.state() == ServerState.ALIVE && !leader.reports().containsKey(server.id())) {
+            if (server.alive() && !leader.reports().containsKey(server.id())) {
                 return Optional.of("server '%s' has not reported yet".formatted(server.id()));
             }
-            if (server.state() == ServerState.ALIVE && report.load().compressing()) {
+            if (server.alive() && report.load().compressing()) {
                 return Optional.of("server '%s' is compressing data".formatted(server.id()));
             }
         }

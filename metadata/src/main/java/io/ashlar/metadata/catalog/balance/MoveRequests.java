@@ -14,7 +14,6 @@ import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
-import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorMove.Reason;
@@ -107,7 +106,7 @@ public final class MoveRequests {
                                 !other.row.id().equals(device.row.id())
                                         && other.deviceClass().equals(name)
                                         && !other.row.draining()
-                                        && other.row.state() == DeviceState.ONLINE)) {
+                                        && other.row.online())) {
             return;
         }
         tables.volumes()

@@ -6,7 +6,6 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.model.DeviceGrowth;
 import io.ashlar.metadata.model.DeviceRow;
-import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Remedy.Action;
@@ -66,7 +65,7 @@ final class FillingDevices {
                                                 : "");
                 tables.devices()
                         .get(space.device())
-                        .filter(device -> device.state() == DeviceState.ONLINE)
+                        .filter(DeviceRow::online)
                         .ifPresent(device ->
                                 problems.add(problem(device, state(space, growth), remedy)));
             }

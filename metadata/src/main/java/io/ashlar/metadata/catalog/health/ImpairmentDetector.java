@@ -7,7 +7,6 @@ import io.ashlar.metadata.model.Impairments.Fault;
 import io.ashlar.metadata.model.ProbeReport;
 import io.ashlar.metadata.model.ProbeWindows;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -51,7 +50,7 @@ public final class ImpairmentDetector {
         Map<ServerId, ServerRow> rows = new HashMap<>();
         servers.forEach(row -> rows.put(row.id(), row));
         for (ServerRow from : servers) {
-            if (from.state() != ServerState.ALIVE) {
+            if (!from.alive()) {
                 continue;
             }
             links.computeIfAbsent(from.id(), _ -> new TreeMap<>());
@@ -77,7 +76,7 @@ public final class ImpairmentDetector {
 
     /** A faulty link can cost a server its session, although it still answers small probes. */
     private static boolean isRunning(ServerRow server, ProbeReport.Link link) {
-        return server.state() == ServerState.ALIVE || ProbeWindows.isCurrent(link.answered());
+        return server.alive() || ProbeWindows.isCurrent(link.answered());
     }
 
     private void add(ServerId server, ServerId neighbour, ProbeReport.Link link) {

@@ -14,7 +14,6 @@ import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
-import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
@@ -78,7 +77,7 @@ final class SpareCapacity {
         Map<DeviceRow, DeviceSpace> devices = new LinkedHashMap<>();
         for (DeviceRow device : tables.devices().rows()) {
             DeviceSpace known = reported.get(device.id());
-            if (known != null && device.state() == DeviceState.ONLINE) {
+            if (known != null && device.online()) {
                 devices.put(device, known);
             }
         }

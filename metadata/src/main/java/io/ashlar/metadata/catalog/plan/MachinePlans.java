@@ -14,7 +14,6 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.CertificateRow;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.JoinTokenRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TableView;
 import io.ashlar.metadata.table.TablesView;
@@ -199,9 +198,7 @@ final class MachinePlans {
                     "only a member can replace a member; remove a host with 'ashlar machine remove'");
         }
         if (tables.servers().rows().stream()
-                .anyMatch(server ->
-                        server.id().name().equals(old.name())
-                                && server.state() == ServerState.ALIVE)) {
+                .anyMatch(server -> server.id().name().equals(old.name()) && server.alive())) {
             throw Refusal.inUse(
                     "the server of machine '%s' is alive: only a dead machine can be replaced"
                             .formatted(old.name()));

@@ -7,7 +7,6 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 
@@ -42,7 +41,7 @@ final class RegistrationRule {
         }
         for (ServerRow other : tables.servers().rows()) {
             if (!other.id().equals(c.server())
-                    && other.state() == ServerState.ALIVE
+                    && other.alive()
                     && same(other.peerAddress(), address)) {
                 // This refusal is temporary, so two servers that swap addresses can both register
                 // once their old sessions expire.
@@ -74,7 +73,7 @@ final class RegistrationRule {
         versioned.forEach(device -> checkGeneration(tables, c, device));
         tables.servers()
                 .get(c.server())
-                .filter(row -> row.state() == ServerState.ALIVE && row.nonce() != c.nonce())
+                .filter(row -> row.alive() && row.nonce() != c.nonce())
                 // Two processes cannot listen on one address, so the same address means a restart.
                 .filter(row -> !row.peerAddress().equals(c.peerAddress()))
                 .ifPresent(row -> {

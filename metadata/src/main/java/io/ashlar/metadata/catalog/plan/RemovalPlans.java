@@ -12,10 +12,8 @@ import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeviceRow;
-import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
@@ -36,7 +34,7 @@ final class RemovalPlans {
     static Plan server(TablesView tables, LeaderView leader, Command.RemoveServer c) {
         ServerId server = c.server();
         ServerRow row = Views.server(tables, server);
-        if (row.state() == ServerState.ALIVE) {
+        if (row.alive()) {
             throw Refusal.inUse(
                     "server '%s' is alive: drain it, stop it, and remove it then"
                             .formatted(server));
@@ -54,7 +52,7 @@ final class RemovalPlans {
     static Plan device(TablesView tables, Command.RemoveDevice c) {
         DeviceRow row = ServerPlans.device(tables, c.server(), c.device());
         String what = "device %s of server '%s'".formatted(row.path(), c.server());
-        if (row.state() == DeviceState.ONLINE) {
+        if (row.online()) {
             throw Refusal.inUse(
                     what + " is online: start its server without it, and remove it then");
         }

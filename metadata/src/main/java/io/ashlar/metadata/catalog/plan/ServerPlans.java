@@ -215,7 +215,7 @@ final class ServerPlans {
 
     static Plan markReturned(TablesView tables, Command.ReturnServer c) {
         ServerRow row = process(tables, c.server(), c.nonce());
-        return row.state() == ServerState.ALIVE
+        return row.alive()
                 ? Plan.DONE
                 : new Proposed(new Event.ServerReturned(c.server(), c.nonce()));
     }

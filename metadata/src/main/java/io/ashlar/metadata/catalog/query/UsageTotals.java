@@ -12,7 +12,6 @@ import io.ashlar.metadata.catalog.space.SpaceUsers;
 import io.ashlar.metadata.model.ClassUsage;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
-import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.PrefixUsage;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ServerReport;
@@ -76,7 +75,7 @@ final class UsageTotals {
         Map<DeviceId, ServerReport.DeviceSpace> spaces = leader.spaces();
         Map<String, List<DeviceId>> classes = new TreeMap<>();
         devices.stream()
-                .filter(row -> row.state() == DeviceState.ONLINE)
+                .filter(DeviceRow::online)
                 .forEach(row ->
                         classes.computeIfAbsent(classOf(row), _ -> new ArrayList<>())
                                 .add(row.id()));

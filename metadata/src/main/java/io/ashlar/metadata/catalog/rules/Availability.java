@@ -9,7 +9,6 @@ import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SlowDeviceLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -36,7 +35,7 @@ public final class Availability {
         this.tables = tables;
         this.avoided = leader.avoided();
         for (ServerRow row : tables.servers().rows()) {
-            if (row.state() == ServerState.ALIVE && !leader.cutOff().contains(row.id())) {
+            if (row.alive() && !leader.cutOff().contains(row.id())) {
                 servers.add(row.id());
             }
         }
@@ -136,13 +135,7 @@ public final class Availability {
      */
     public static boolean isOnline(TablesView tables, MirrorId mirror) {
         LocationRow at = tables.locations().require(mirror);
-        return tables.servers()
-                        .get(at.server())
-                        .filter(row -> row.state() == ServerState.ALIVE)
-                        .isPresent()
-                && tables.devices()
-                        .get(at.device())
-                        .filter(row -> row.state() == DeviceState.ONLINE)
-                        .isPresent();
+        return tables.servers().get(at.server()).filter(ServerRow::alive).isPresent()
+                && tables.devices().get(at.device()).filter(DeviceRow::online).isPresent();
     }
 }

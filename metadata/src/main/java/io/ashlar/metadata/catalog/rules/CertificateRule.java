@@ -3,7 +3,6 @@ package io.ashlar.metadata.catalog.rules;
 import io.ashlar.common.id.ObjectNames;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.CertificateRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 
@@ -32,7 +31,7 @@ public final class CertificateRule {
                     ObjectNames.isValid(name)
                             && tables.servers()
                                     .get(new ServerId(name))
-                                    .filter(server -> recent || server.state() != ServerState.ALIVE)
+                                    .filter(server -> recent || !server.alive())
                                     .isPresent();
             case METADATA ->
                     recent

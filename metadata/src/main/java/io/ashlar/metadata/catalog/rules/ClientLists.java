@@ -5,7 +5,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.AttachedClient;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +21,7 @@ public final class ClientLists {
         List<AttachedClient> found = new ArrayList<>();
         boolean complete = true;
         for (ServerRow server : tables.servers().rows()) {
-            if (server.state() == ServerState.ALIVE) {
+            if (server.alive()) {
                 Optional<List<AttachedClient>> reported =
                         leader.report(server.id()).load().clients();
                 complete &= reported.isPresent();

@@ -6,7 +6,6 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Map;
@@ -59,7 +58,7 @@ public final class KeyHolders {
         checkAnyServerHas(tables, reports, next);
         for (ServerRow row : tables.servers().rows()) {
             ServerReport report = reports.getOrDefault(row.id(), ServerReport.NONE);
-            if (row.state() == ServerState.ALIVE && report.opens(now) && !report.opens(next)) {
+            if (row.alive() && report.opens(now) && !report.opens(next)) {
                 throw new Refusal(
                         ErrorCode.LOCKED,
                         "server '%s' has master key '%s' and not '%s': add both to its key file, reload the server, and try again in a moment"

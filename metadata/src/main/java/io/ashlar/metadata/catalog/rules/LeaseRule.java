@@ -55,7 +55,7 @@ public final class LeaseRule {
     public static boolean isLive(TablesView tables, Holder process) {
         return tables.servers()
                 .get(process.server())
-                .filter(row -> row.state() == ServerState.ALIVE && row.nonce() == process.nonce())
+                .filter(row -> row.alive() && row.nonce() == process.nonce())
                 .isPresent();
     }
 

@@ -11,7 +11,6 @@ import io.ashlar.metadata.model.NvmePaths;
 import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.PathCondition;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
@@ -63,8 +62,7 @@ public final class PathStates {
         for (ServerRow row : tables.servers().rows()) {
             if (row.nvme().isPresent()) {
                 listeners.put(row.id(), row);
-                if (row.state() == ServerState.ALIVE
-                        && !known.connections().containsKey(row.id())) {
+                if (row.alive() && !known.connections().containsKey(row.id())) {
                     unreported.add(row.id());
                 }
             }
@@ -106,7 +104,7 @@ public final class PathStates {
 
     private boolean isAlive(ServerId server) {
         ServerRow row = listeners.get(server);
-        return row != null && row.state() == ServerState.ALIVE;
+        return row != null && row.alive();
     }
 
     /** Returns the servers that discovery lists for a volume, best first. */

@@ -111,7 +111,7 @@ public final class Placement {
 
     /** Whether a device can take new mirrors, according to its row and that of its server. */
     public static boolean accepts(ServerRow server, DeviceRow device) {
-        return server.inService() && device.state() == DeviceState.ONLINE && !device.draining();
+        return server.inService() && device.online() && !device.draining();
     }
 
     /**

@@ -6,7 +6,6 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +86,7 @@ public final class VersionRule {
         }
         for (ServerRow server : tables.servers().rows()) {
             ServerReport report = leader.reports().get(server.id());
-            if (report == null || server.state() != ServerState.ALIVE) {
+            if (report == null || !server.alive()) {
                 unreachable.add("server " + server.id());
             } else if (report.level() < ClusterVersion.LATEST.serverLevel()) {
                 outdated.add("server " + server.id());

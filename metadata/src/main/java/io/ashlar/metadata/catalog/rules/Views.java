@@ -14,7 +14,6 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotLabels;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -220,7 +219,7 @@ public final class Views {
 
     public static List<ServerId> liveServers(TablesView tables) {
         return tables.servers().rows().stream()
-                .filter(row -> row.state() == ServerState.ALIVE)
+                .filter(ServerRow::alive)
                 .map(ServerRow::id)
                 .toList();
     }

@@ -68,10 +68,7 @@ record ClusterSample(
         List<ServerRow> servers = tables.servers().rows();
         List<DeviceRow> devices = tables.devices().rows();
         Set<ServerId> alive =
-                servers.stream()
-                        .filter(row -> row.state() == ServerState.ALIVE)
-                        .map(ServerRow::id)
-                        .collect(toSet());
+                servers.stream().filter(ServerRow::alive).map(ServerRow::id).collect(toSet());
         HealthStatus status = HealthStatus.of(tables, group, Set.of());
         ClusterHealth health = status.health();
         int inMaintenance = count(servers, ServerRow::inMaintenance);
@@ -96,12 +93,7 @@ record ClusterSample(
                 count(servers, row -> row.state() == ServerState.EXPIRED),
                 count(servers, ServerRow::draining),
                 count(devices, row -> row.state() == DeviceState.FAILED),
-                count(
-                        devices,
-                        row ->
-                                row.slow()
-                                        && row.state() == DeviceState.ONLINE
-                                        && alive.contains(row.server())),
+                count(devices, row -> row.slow() && row.online() && alive.contains(row.server())),
                 tables.jobs().rows().size(),
                 RunnerRow.processes(tables.runners().rows()).size(),
                 inMaintenance,

@@ -1,7 +1,6 @@
 package io.ashlar.metadata.raft.metrics;
 
 import io.ashlar.common.metrics.Meaning;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.TablesView;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,7 +20,7 @@ record ServerSample(
                         all.put(
                                 id.name(),
                                 new ServerSample(
-                                        row.state() == ServerState.ALIVE,
+                                        row.alive(),
                                         row.draining(),
                                         row.inMaintenance(),
                                         row.maintenanceExpired())));
