@@ -5,7 +5,6 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.CoordinatorChoice;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.List;
 import java.util.function.Predicate;
@@ -32,8 +31,7 @@ public final class Addresses {
      */
     public static List<HostPort> of(
             CoordinatorChoice choice, List<ServerRow> servers, Predicate<ServerRow> local) {
-        List<ServerRow> alive =
-                servers.stream().filter(server -> server.state() == ServerState.ALIVE).toList();
+        List<ServerRow> alive = servers.stream().filter(ServerRow::alive).toList();
         if (alive.isEmpty()) {
             throw new StorageException(ErrorCode.UNAVAILABLE, "no server is alive");
         }

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import io.ashlar.metadata.model.ServerRow;
 
 /** The requests to the metadata group about machines and join tokens. */
 public final class Machines {
@@ -65,7 +66,7 @@ public final class Machines {
     /** Returns the names of the servers that are alive. */
     public static Set<String> liveServers(MetadataClient metadata) {
         return metadata.ask(new Query.ListServers(false), Answer.Servers.class).servers().stream()
-                .filter(server -> server.state() == ServerState.ALIVE)
+                .filter(ServerRow::alive)
                 .map(server -> server.id().name())
                 .collect(Collectors.toSet());
     }

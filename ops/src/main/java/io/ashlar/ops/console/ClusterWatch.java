@@ -7,7 +7,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.BackupRow;
-import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.raft.PeerState;
@@ -63,9 +63,7 @@ public final class ClusterWatch {
         static Faults of(Answer.Status status, Answer.Servers servers) {
             return new Faults(
                     status.serversAlive(),
-                    servers.devices().stream()
-                            .filter(device -> device.state() == DeviceState.ONLINE)
-                            .count(),
+                    servers.devices().stream().filter(DeviceRow::online).count(),
                     status.extentsBelowPolicy() > 0 || has(status, ProblemKind.UNAVAILABLE),
                     has(status, ProblemKind.DEVICE_FULL),
                     !DegradedVolumes.waiting(status).isEmpty());

@@ -70,7 +70,7 @@ final class ServerReadiness implements Readiness {
         try {
             Answer.MaintenanceStatus status =
                     metadata.ask(new Query.ShowMaintenance(server), Answer.MaintenanceStatus.class);
-            if (status.server().state() != ServerState.ALIVE) {
+            if (!status.server().alive()) {
                 return Optional.of("its session with the metadata group has expired");
             }
             Set<String> volumes = new LinkedHashSet<>(status.resyncing());
@@ -105,7 +105,7 @@ final class ServerReadiness implements Readiness {
 
     private static boolean hasSource(VolumeView view, ExtentRow extent) {
         return extent.current().stream()
-                .anyMatch(mirror -> serverOf(view, mirror).state() == ServerState.ALIVE);
+                .anyMatch(mirror -> serverOf(view, mirror).alive());
     }
 
     private static ServerRow serverOf(VolumeView view, MirrorId mirror) {

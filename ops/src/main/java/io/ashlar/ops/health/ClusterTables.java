@@ -7,7 +7,6 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeviceRow;
-import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsKind;
@@ -16,7 +15,6 @@ import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.Usage;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -142,11 +140,11 @@ public record ClusterTables(
     }
 
     boolean alive(ServerId server) {
-        return row(server).filter(row -> row.state() == ServerState.ALIVE).isPresent();
+        return row(server).filter(ServerRow::alive).isPresent();
     }
 
     boolean online(DeviceId device) {
-        return row(device).filter(row -> row.state() == DeviceState.ONLINE).isPresent();
+        return row(device).filter(DeviceRow::online).isPresent();
     }
 
     boolean slow(DeviceId device) {

@@ -5,7 +5,6 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.machine.ClusterUnits.Instance;
@@ -40,7 +39,7 @@ public final class ClusterShutdown {
         }
         List<ServerId> alive =
                 cluster.listServers().servers().stream()
-                        .filter(row -> row.state() == ServerState.ALIVE)
+                        .filter(ServerRow::alive)
                         .map(ServerRow::id)
                         .toList();
         alive.forEach(this::requireControlled);

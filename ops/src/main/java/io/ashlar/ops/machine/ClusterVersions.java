@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.ops.report.Warning;
 import java.util.HashMap;
 import java.util.List;
@@ -59,7 +58,7 @@ public record ClusterVersions(List<Processes> versions) {
     public static ClusterVersions of(Map<String, Optional<String>> peers, Answer.Servers cluster) {
         Map<String, Optional<String>> servers = new HashMap<>();
         for (ServerRow server : cluster.servers()) {
-            if (server.state() == ServerState.ALIVE) {
+            if (server.alive()) {
                 servers.put(
                         server.id().name(),
                         Optional.ofNullable(cluster.reports().get(server.id()))

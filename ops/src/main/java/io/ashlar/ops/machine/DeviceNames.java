@@ -4,7 +4,6 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.DeviceRow;
-import io.ashlar.metadata.model.DeviceState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +29,7 @@ public final class DeviceNames {
                                                 row.path().equals(name)
                                                         || row.id().toString().equals(name))
                                         .orElse(true))
-                        .sorted(Comparator.comparing(row -> row.state() != DeviceState.ONLINE))
+                        .sorted(Comparator.comparing(row -> !row.online()))
                         .toList();
         if (found.isEmpty()) {
             String missing =

@@ -114,7 +114,7 @@ public record FreeCapacity(long availableBytes, long largestBytes) {
     }
 
     private static boolean accepts(DeviceRow device, VolumePolicy policy) {
-        return device.state() == DeviceState.ONLINE
+        return device.online()
                 && !device.draining()
                 && (policy.deviceClass().isEmpty()
                         || policy.deviceClass().equals(device.deviceClass()));

@@ -40,7 +40,7 @@ public final class LastCopies {
         Answer.Servers known = metadata.listServers();
         Set<DeviceId> usable = new HashSet<>(kept);
         for (DeviceRow device : known.devices()) {
-            if (device.state() == DeviceState.ONLINE && isAlive(known, device.server())) {
+            if (device.online() && isAlive(known, device.server())) {
                 usable.add(device.id());
             }
         }
@@ -74,7 +74,7 @@ public final class LastCopies {
     /** Whether the server is registered and has its session. */
     public static boolean isAlive(Answer.Servers known, ServerId server) {
         return known.servers().stream()
-                .anyMatch(row -> row.id().equals(server) && row.state() == ServerState.ALIVE);
+                .anyMatch(row -> row.id().equals(server) && row.alive());
     }
 
     private static boolean depends(

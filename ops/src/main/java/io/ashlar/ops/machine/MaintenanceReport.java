@@ -2,7 +2,6 @@ package io.ashlar.ops.machine;
 
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.Warning;
 import java.util.List;
@@ -27,9 +26,7 @@ public record MaintenanceReport(
         return new MaintenanceReport(
                 row.id().name(),
                 row.maintenance().map(ServersReport.Maintenance::of),
-                row.state() == ServerState.ALIVE
-                        && status.resyncing().isEmpty()
-                        && status.failed().isEmpty(),
+                row.alive() && status.resyncing().isEmpty() && status.failed().isEmpty(),
                 problems);
     }
 

@@ -8,7 +8,6 @@ import io.ashlar.common.time.Polling;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.MaintenanceWindow.Check;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.machine.ClusterUnits.Instance;
@@ -82,7 +81,7 @@ public final class RollingRestart {
         List<String> found = new ArrayList<>(units.mistakes());
         List<String> machines = running(Unit.SERVER).stream().map(Instance::machine).toList();
         for (ServerRow row : servers()) {
-            if (row.state() != ServerState.ALIVE) {
+            if (!row.alive()) {
                 found.add("server '%s' is down".formatted(row.id()));
             } else if (row.inMaintenance()) {
                 found.add(
@@ -139,9 +138,7 @@ public final class RollingRestart {
      * the check of maintenance mode decides whether the restart continues.
      */
     private void awaitSessions() {
-        Polling.until(
-                units.timeout(),
-                () -> servers().stream().allMatch(row -> row.state() == ServerState.ALIVE));
+        Polling.until(units.timeout(), () -> servers().stream().allMatch(ServerRow::alive));
     }
 
     private void restartServer(Instance server) {

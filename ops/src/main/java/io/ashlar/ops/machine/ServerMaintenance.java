@@ -214,7 +214,7 @@ public final class ServerMaintenance {
     }
 
     private static boolean alive(Answer.MaintenanceStatus status) {
-        return status.server().state() == ServerState.ALIVE;
+        return status.server().alive();
     }
 
     static String names(List<String> volumes) {

@@ -102,8 +102,8 @@ public final class SiteResume {
     }
 
     private static boolean isUnreported(Answer.Servers servers, DeviceRow device) {
-        return device.state() == DeviceState.ONLINE
-                && row(servers, device.server()).state() == ServerState.ALIVE
+        return device.online()
+                && row(servers, device.server()).alive()
                 && Optional.ofNullable(servers.reports().get(device.server()))
                         .flatMap(report -> report.load().deviceChecks())
                         .filter(checks -> checks.checked().contains(device.id()))
@@ -121,7 +121,7 @@ public final class SiteResume {
     }
 
     private static void checkDown(Answer.Servers servers, ServerId server) {
-        if (row(servers, server).state() == ServerState.ALIVE) {
+        if (row(servers, server).alive()) {
             throw new StorageException(
                     ErrorCode.CONFLICT,
                     "server '%s' is alive, so it cannot be given up%s; nothing was changed"
@@ -130,8 +130,7 @@ public final class SiteResume {
                                     servers.devices().stream()
                                                     .anyMatch(device ->
                                                             device.server().equals(server)
-                                                                    && device.state()
-                                                                            != DeviceState.ONLINE)
+                                                                    && !device.online())
                                             ? ": omit --without to give up its failed device"
                                             : ""));
         }
@@ -192,7 +191,7 @@ public final class SiteResume {
         Set<ServerId> toProbe = new TreeSet<>();
         for (Waiting volume : waiting) {
             for (LocationRow at : abandoned(volume)) {
-                if (row(servers, at.server()).state() != ServerState.ALIVE) {
+                if (!row(servers, at.server()).alive()) {
                     toProbe.add(at.server());
                 } else if (isOnline(servers, at)) {
                     throw new StorageException(
@@ -207,7 +206,7 @@ public final class SiteResume {
             boolean reused =
                     servers.servers().stream()
                             .anyMatch(other ->
-                                    other.state() == ServerState.ALIVE
+                                    other.alive()
                                             && other.peerAddress().equals(row.peerAddress()));
             if (!reused && listens.test(row.peerAddress())) {
                 throw new StorageException(
@@ -295,11 +294,11 @@ public final class SiteResume {
     }
 
     private static boolean isOnline(Answer.Servers servers, LocationRow at) {
-        return row(servers, at.server()).state() == ServerState.ALIVE
+        return row(servers, at.server()).alive()
                 && servers.devices().stream()
                         .anyMatch(device ->
                                 device.id().equals(at.device())
-                                        && device.state() == DeviceState.ONLINE);
+                                        && device.online());
     }
 
     private void override(Waiting volume, String operator) {

@@ -7,7 +7,6 @@ import io.ashlar.common.time.Polling;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -54,7 +53,13 @@ public record NbdUris(Set<HostPort> tlsRequired) {
 
     /** Lists the servers. A new metadata leader has no reports, so this waits briefly for one. */
     public static Answer.Servers awaitReport(MetadataClient metadata) {
-        return new Polling().await(REPORT_TIMEOUT, metadata::serverDetails, cluster -> !cluster.reports().isEmpty() || cluster.servers().stream().noneMatch(row -> row.state() == ServerState.ALIVE));
+        return new Polling()
+                .await(
+                        REPORT_TIMEOUT,
+                        metadata::serverDetails,
+                        cluster ->
+                                !cluster.reports().isEmpty()
+                                        || cluster.servers().stream().noneMatch(ServerRow::alive));
     }
 
     public static String scheme(boolean tls) {

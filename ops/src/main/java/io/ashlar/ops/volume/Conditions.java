@@ -8,7 +8,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
@@ -54,7 +53,7 @@ public final class Conditions {
     /** Returns the live servers whose state is unknown, because the leader has no report. */
     public static List<ServerId> unreported(Answer.Servers servers) {
         return servers.servers().stream()
-                .filter(row -> row.state() == ServerState.ALIVE)
+                .filter(ServerRow::alive)
                 .map(ServerRow::id)
                 .filter(id -> !servers.reports().containsKey(id))
                 .toList();

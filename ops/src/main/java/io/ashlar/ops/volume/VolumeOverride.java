@@ -153,7 +153,7 @@ public final class VolumeOverride {
             DeviceRow device = Optional.ofNullable(devices.get(at.device())).orElseThrow();
             boolean inSync = extent.current().contains(mirror);
             boolean healthy =
-                    server.state() == ServerState.ALIVE && device.state() == DeviceState.ONLINE;
+                    server.alive() && device.online();
             mirrors.add(
                     new OverrideReport.Mirror(
                             mirror.value(),

@@ -260,7 +260,7 @@ public record VolumeReport(
 
     private static List<String> uris(VolumeView view, NbdUris uris) {
         return view.servers().values().stream()
-                .filter(server -> server.state() == ServerState.ALIVE)
+                .filter(ServerRow::alive)
                 .sorted((a, b) -> a.id().compareTo(b.id()))
                 .map(server -> uris.uri(server.nbdAddress(), view.volume().name()))
                 .toList();

@@ -7,7 +7,6 @@ import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.Remedy.Action;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.ops.machine.ClusterVersions;
 import io.ashlar.ops.report.Warning;
 import java.util.ArrayList;
@@ -56,7 +55,7 @@ public final class ClusterCheck {
     }
 
     private void ports(ServerRow server, Predicate<HostPort> listens) {
-        if (server.state() != ServerState.ALIVE) {
+        if (!server.alive()) {
             found.add(
                     new Warning(
                             "server",

@@ -19,7 +19,6 @@ import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.ops.cli.session.BackgroundCommand;
 import io.ashlar.ops.cli.session.LongRunning;
 import io.ashlar.ops.cli.session.Session;
@@ -228,7 +227,7 @@ public record DeviceCommands(Session session) {
                                         device + " is not an Ashlar device: is its disk mounted?"));
         Answer.Servers known = session.listServers();
         ServerRow server = ownerOf(id, known);
-        if (server.state() == ServerState.ALIVE) {
+        if (server.alive()) {
             throw new StorageException(
                     ErrorCode.IN_USE,
                     "server '%s' runs at %s: stop it first, and wait until 'ashlar server list' shows it as expired"

@@ -85,7 +85,7 @@ public record JoinCheck(
             MetadataClient metadata, String member, Machine.Role role, Map<String, String> fields) {
         Answer.Servers known = metadata.ask(new Query.ListServers(), Answer.Servers.class);
         List<ServerRow> alive =
-                known.servers().stream().filter(row -> row.state() == ServerState.ALIVE).toList();
+                known.servers().stream().filter(ServerRow::alive).toList();
         List<HostPort> needed = new ArrayList<>(alive.stream().map(ServerRow::nbdAddress).toList());
         boolean revoked = false;
         if (role == Machine.Role.MEMBER) {

@@ -139,7 +139,7 @@ final class Replacement {
                         .toList();
         return known.devices().stream()
                 .filter(row ->
-                        row.server().equals(plan.server()) && row.state() == DeviceState.ONLINE)
+                        row.server().equals(plan.server()) && row.online())
                 .allMatch(row -> reported.contains(row.id()));
     }
 

@@ -133,7 +133,7 @@ public final class Startup {
                 known.devices().stream()
                         .filter(row ->
                                 row.server().equals(plan.server())
-                                        && row.state() == DeviceState.ONLINE)
+                                        && row.online())
                         .count();
         if (online < Math.max(1, configured)) {
             throw new StorageException(
