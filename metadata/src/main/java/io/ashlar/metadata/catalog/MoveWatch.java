@@ -3,7 +3,6 @@ package io.ashlar.metadata.catalog;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.catalog.rules.Eligibility;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DeviceRow;
@@ -73,7 +72,7 @@ final class MoveWatch {
                         && hasStalled(row.volume(), move.to(), report, now))
                 || target.draining()
                 || target.state() == DeviceState.FAILED
-                || !Eligibility.matchesClass(policy, target)
+                || !policy.allowsClassOf(target)
                 || (move.reason() == MirrorMove.Reason.DRAIN
                         && !Views.device(tables, move.from()).draining())
                 || report.devices().stream()

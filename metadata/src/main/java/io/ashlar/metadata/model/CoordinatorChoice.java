@@ -9,7 +9,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -41,7 +40,7 @@ public record CoordinatorChoice(VolumeId volume, Optional<ServerId> holder, Set<
         Set<ServerId> mirrors = new HashSet<>();
         for (ExtentRow extent : view.extents()) {
             for (MirrorId mirror : extent.inSync()) {
-                mirrors.add(Objects.requireNonNull(view.locations().get(mirror)).server());
+                mirrors.add(view.location(mirror).server());
             }
         }
         VolumeRow volume = view.volume();

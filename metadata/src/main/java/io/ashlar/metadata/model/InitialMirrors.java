@@ -26,11 +26,8 @@ public final class InitialMirrors {
             Predicate<ServerRow> available) {
         Set<ServerId> withDevice =
                 devices.stream()
-                        .filter(device ->
-                                device.online() && !device.draining())
-                        .filter(device ->
-                                policy.deviceClass().isEmpty()
-                                        || policy.deviceClass().equals(device.deviceClass()))
+                        .filter(device -> device.online() && !device.draining())
+                        .filter(policy::allowsClassOf)
                         .map(DeviceRow::server)
                         .collect(Collectors.toSet());
         List<ServerRow> eligible =
@@ -45,9 +42,6 @@ public final class InitialMirrors {
     }
 
     private static int failureDomains(VolumePolicy policy, Stream<ServerRow> servers) {
-        return (int)
-                servers.map(row -> policy.strictZones() ? row.zone() : row.id().name())
-                        .distinct()
-                        .count();
+        return (int) servers.map(policy::domainOf).distinct().count();
     }
 }

@@ -31,7 +31,7 @@ public final class NvmePaths {
         Stream<ServerId> placed =
                 view.extents().stream()
                         .flatMap(extent -> extent.mirrors().stream())
-                        .map(id -> Objects.requireNonNull(view.locations().get(id)).server());
+                        .map(id -> view.location(id).server());
         return of(view.volume().id(), placed, servers);
     }
 

@@ -167,4 +167,14 @@ public record VolumePolicy(
     private Copy<VolumePolicy> copy() {
         return Copy.of(VolumePolicy.class, this);
     }
+
+    /** Whether a device's class is one that this policy allows. */
+    public boolean allowsClassOf(DeviceRow device) {
+        return deviceClass.isEmpty() || deviceClass.equals(device.deviceClass());
+    }
+
+    /** Returns a server's failure domain, which holds at most one mirror of an extent. */
+    public String domainOf(ServerRow server) {
+        return strictZones ? server.zone() : server.id().name();
+    }
 }

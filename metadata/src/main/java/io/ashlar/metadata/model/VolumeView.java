@@ -4,6 +4,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * A consistent view of one volume's metadata: its rows from all tables, read at one log index.
@@ -38,6 +39,16 @@ public record VolumeView(
         originCuts = List.copyOf(originCuts);
     }
 
+    /** Returns the location of one of its mirrors. */
+    public LocationRow location(MirrorId mirror) {
+        return Objects.requireNonNull(locations.get(mirror), "a mirror without a location");
+    }
+
+    /** Returns the server of one of its mirrors. */
+    public ServerRow serverOf(MirrorId mirror) {
+        return Objects.requireNonNull(servers.get(location(mirror).server()));
+    }
+
     /** Whether the lease is held by a process that still has its metadata session. */
     public boolean hasLiveHolder() {
         return volume.lease().holder().filter(this::isAlive).isPresent();
@@ -45,9 +56,7 @@ public record VolumeView(
 
     private boolean isAlive(Holder holder) {
         ServerRow server = servers.get(holder.server());
-        return server != null
-                && server.alive()
-                && server.nonce() == holder.nonce();
+        return server != null && server.alive() && server.nonce() == holder.nonce();
     }
 
     /** Returns the snapshots that are not deleted. */

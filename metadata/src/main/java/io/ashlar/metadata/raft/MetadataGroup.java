@@ -2,23 +2,14 @@ package io.ashlar.metadata.raft;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Reports the state of each metadata peer. If the group is unavailable, it also explains why. */
 public final class MetadataGroup {
-
-    /**
-     * The roles of peers that may be able to vote. {@code BUSY} is included, because such a peer
-     * may still answer.
-     */
-    private static final Set<PeerState.Role> VOTERS =
-            EnumSet.of(PeerState.Role.LEADER, PeerState.Role.FOLLOWER, PeerState.Role.BUSY);
 
     private final Supplier<List<HostPort>> known;
     private final GroupAdminClient admin;
@@ -56,10 +47,7 @@ public final class MetadataGroup {
     public static Optional<String> obstacle(List<PeerState> peers) {
         Map<PeerState.Role, List<PeerState>> by =
                 peers.stream().collect(Collectors.groupingBy(PeerState::role));
-        int able = 0;
-        for (PeerState.Role role : VOTERS) {
-            able += by.getOrDefault(role, List.of()).size();
-        }
+        long able = peers.stream().filter(PeerState::votes).count();
         // If there is a leader, it has a majority, because its group may have fewer members than
         // this list.
         if (able > peers.size() / 2 || by.containsKey(PeerState.Role.LEADER)) {

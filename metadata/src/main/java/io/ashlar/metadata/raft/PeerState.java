@@ -41,4 +41,9 @@ public record PeerState(HostPort address, Role role, long behind, String says) {
     public String toString() {
         return address + " (" + says + ")";
     }
+
+    /** Whether the peer counts towards the quorum. */
+    public boolean votes() {
+        return role == Role.LEADER || role == Role.FOLLOWER || role == Role.BUSY;
+    }
 }

@@ -100,16 +100,12 @@ final class ServerReadiness implements Readiness {
     private boolean isBehind(VolumeView view, ExtentRow extent) {
         return extent.mirrors().stream()
                 .filter(mirror -> !extent.current().contains(mirror))
-                .anyMatch(mirror -> serverOf(view, mirror).id().equals(server));
+                .anyMatch(mirror -> view.serverOf(mirror).id().equals(server));
     }
 
     private static boolean hasSource(VolumeView view, ExtentRow extent) {
         return extent.current().stream()
-                .anyMatch(mirror -> serverOf(view, mirror).alive());
+                .anyMatch(mirror -> view.serverOf(mirror).alive());
     }
 
-    private static ServerRow serverOf(VolumeView view, MirrorId mirror) {
-        ServerId at = Objects.requireNonNull(view.locations().get(mirror)).server();
-        return Objects.requireNonNull(view.servers().get(at));
-    }
 }

@@ -3,22 +3,13 @@ package io.ashlar.ops.health;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.ops.report.Count;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** Diagnoses the metadata group from the states that its peers report. */
 public final class GroupDiagnosis {
-
-    /**
-     * The roles that count towards the quorum. A peer that has not answered the probe yet is
-     * assumed to count.
-     */
-    private static final Set<PeerState.Role> PARTICIPATING =
-            EnumSet.of(PeerState.Role.LEADER, PeerState.Role.FOLLOWER, PeerState.Role.BUSY);
 
     private GroupDiagnosis() {}
 
@@ -34,7 +25,7 @@ public final class GroupDiagnosis {
             String[] name = member.split("@", 2);
             states.stream()
                     .filter(peer -> peer.address().toString().equals(name[name.length - 1]))
-                    .filter(peer -> !PARTICIPATING.contains(peer.role()))
+                    .filter(peer -> !peer.votes())
                     .forEach(peer -> down.put(name[0], peer));
         }
         int spare = members.size() - down.size() - (members.size() / 2 + 1);

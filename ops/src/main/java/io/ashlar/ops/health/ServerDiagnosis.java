@@ -17,7 +17,6 @@ import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.report.Count;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -263,7 +262,7 @@ public final class ServerDiagnosis {
 
     private long otherCopies(VolumeView volume, ExtentRow extent) {
         return extent.current().stream()
-                .map(mirror -> Objects.requireNonNull(volume.locations().get(mirror)))
+                .map(volume::location)
                 .filter(at -> cluster.reachable(at) && !at.server().equals(server))
                 .map(LocationRow::server)
                 .distinct()

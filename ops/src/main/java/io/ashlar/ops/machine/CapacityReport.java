@@ -72,9 +72,7 @@ public record CapacityReport(
     private static int copiesWritten(Answer.Servers servers, VolumePolicy policy) {
         Set<ServerId> suitable =
                 servers.devices().stream()
-                        .filter(device ->
-                                policy.deviceClass().isEmpty()
-                                        || policy.deviceClass().equals(device.deviceClass()))
+                        .filter(policy::allowsClassOf)
                         .map(DeviceRow::server)
                         .collect(Collectors.toSet());
         long inService =

@@ -4,7 +4,6 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.DeviceRow;
-import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.InitialMirrors;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
@@ -99,10 +98,7 @@ public record FreeCapacity(long availableBytes, long largestBytes) {
     private static Map<ServerId, String> domains(Answer.Servers servers, VolumePolicy policy) {
         return servers.servers().stream()
                 .filter(ServerRow::inService)
-                .collect(
-                        Collectors.toMap(
-                                ServerRow::id,
-                                row -> policy.strictZones() ? row.zone() : row.id().name()));
+                .collect(Collectors.toMap(ServerRow::id, policy::domainOf));
     }
 
     private static Map<DeviceId, ServerReport.DeviceSpace> spaces(Answer.Servers servers) {
@@ -114,10 +110,7 @@ public record FreeCapacity(long availableBytes, long largestBytes) {
     }
 
     private static boolean accepts(DeviceRow device, VolumePolicy policy) {
-        return device.online()
-                && !device.draining()
-                && (policy.deviceClass().isEmpty()
-                        || policy.deviceClass().equals(device.deviceClass()));
+        return device.online() && !device.draining() && policy.allowsClassOf(device);
     }
 
     /**

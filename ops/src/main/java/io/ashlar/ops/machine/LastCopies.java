@@ -7,8 +7,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceRow;
-import io.ashlar.metadata.model.DeviceState;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeReference;
@@ -20,7 +18,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -73,17 +70,13 @@ public final class LastCopies {
 
     /** Whether the server is registered and has its session. */
     public static boolean isAlive(Answer.Servers known, ServerId server) {
-        return known.servers().stream()
-                .anyMatch(row -> row.id().equals(server) && row.alive());
+        return known.servers().stream().anyMatch(row -> row.id().equals(server) && row.alive());
     }
 
     private static boolean depends(
             VolumeView view, ServerId server, Set<DeviceId> usable, boolean damaged) {
         return view.extents().stream()
-                .map(extent ->
-                        extent.current().stream()
-                                .map(mirror -> Objects.requireNonNull(view.locations().get(mirror)))
-                                .toList())
+                .map(extent -> extent.current().stream().map(view::location).toList())
                 .anyMatch(copies ->
                         copies.stream()
                                         .anyMatch(at ->

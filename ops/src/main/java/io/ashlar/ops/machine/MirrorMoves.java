@@ -64,7 +64,7 @@ public record MirrorMoves(MetadataClient metadata) {
                         .flatMap(row ->
                                 row.mirrors().stream()
                                         .filter(mirror ->
-                                                sources.contains(location(view, mirror).device()))
+                                                sources.contains(view.location(mirror).device()))
                                         .limit(1))
                         .toList();
         if (mirrors.isEmpty()) {
@@ -81,8 +81,7 @@ public record MirrorMoves(MetadataClient metadata) {
         metadata.submit(
                 new Command.MoveMirrors(mirrors, targets, MirrorMove.Reason.OPERATOR),
                 Answer.Done.class);
-        return new Started(
-                mirrors.stream().map(mirror -> location(view, mirror)).toList(), targets);
+        return new Started(mirrors.stream().map(view::location).toList(), targets);
     }
 
     /** Waits until these mirrors have moved. Throws if a move was cancelled or cannot finish. */
@@ -126,15 +125,13 @@ public record MirrorMoves(MetadataClient metadata) {
             VolumeView view, ExtentRow extent, Answer.Servers servers) {
         VolumePolicy policy = view.volume().policy();
         List<DeviceId> inSync =
-                extent.current().stream().map(mirror -> location(view, mirror).device()).toList();
+                extent.current().stream().map(mirror -> view.location(mirror).device()).toList();
         long suitable =
                 servers.devices().stream()
                         .filter(device -> inSync.contains(device.id()))
-                        .filter(device ->
-                                policy.deviceClass().isEmpty()
-                                        || policy.deviceClass().equals(device.deviceClass()))
+                        .filter(policy::allowsClassOf)
                         .map(device -> Objects.requireNonNull(view.servers().get(device.server())))
-                        .map(server -> policy.strictZones() ? server.zone() : server.id().name())
+                        .map(policy::domainOf)
                         .distinct()
                         .count();
         return suitable == policy.mirrors() && extent.mirrors().size() == policy.mirrors();
@@ -152,7 +149,7 @@ public record MirrorMoves(MetadataClient metadata) {
         Set<ExtentId> arrived =
                 view.extents().stream()
                         .flatMap(row -> row.inSync().stream())
-                        .map(mirror -> location(view, mirror))
+                        .map(view::location)
                         .filter(at -> started.targets().contains(at.device()))
                         .map(LocationRow::extent)
                         .collect(Collectors.toSet());
@@ -161,10 +158,6 @@ public record MirrorMoves(MetadataClient metadata) {
                         view.locations().containsKey(source.mirror())
                                 || !arrived.contains(source.extent()))
                 .count();
-    }
-
-    private static LocationRow location(VolumeView view, MirrorId mirror) {
-        return Objects.requireNonNull(view.locations().get(mirror));
     }
 
     /** Changes the class of a device. Mirrors that need its previous class then move elsewhere. */

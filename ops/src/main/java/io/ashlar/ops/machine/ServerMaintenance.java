@@ -13,7 +13,6 @@ import io.ashlar.metadata.model.KnownPaths;
 import io.ashlar.metadata.model.MaintenanceWindow.Check;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.raft.PeerAddress;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.raft.Strength;
@@ -57,10 +56,7 @@ public final class ServerMaintenance {
     /** Waits for a probe of the metadata peers, and returns the states of the group's members. */
     public static List<PeerState> memberStates(
             Function<Duration, List<PeerState>> probe, MetadataClient metadata) {
-        List<HostPort> members =
-                metadata.ask(new Query.ShowStatus(true), Answer.Status.class).peers().stream()
-                        .map(PeerAddress::addressOf)
-                        .toList();
+        List<HostPort> members = metadata.peers().stream().map(PeerAddress::addressOf).toList();
         return probe.apply(Duration.ofSeconds(PEER_TIMEOUT_SECONDS)).stream()
                 .filter(peer -> members.contains(peer.address()))
                 .toList();
@@ -112,7 +108,12 @@ public final class ServerMaintenance {
         if (row.nvme().isEmpty()) {
             return List.of();
         }
-        Answer.ServerPaths paths = new Polling().await(RECONNECT_TIMEOUT, this::paths, now -> !now.connecting() || polling.exceeds(timeout));
+        Answer.ServerPaths paths =
+                new Polling()
+                        .await(
+                                RECONNECT_TIMEOUT,
+                                this::paths,
+                                now -> !now.connecting() || polling.exceeds(timeout));
         List<String> messages = new ArrayList<>(paths.missing());
         if (paths.connecting()) {
             messages.add(
@@ -135,7 +136,7 @@ public final class ServerMaintenance {
      */
     private List<Warning> checkMetadataPeers(ServerRow row, Check check, List<PeerState> peers) {
         List<HostPort> down =
-                peers.stream().filter(peer -> !votes(peer)).map(PeerState::address).toList();
+                peers.stream().filter(peer -> !peer.votes()).map(PeerState::address).toList();
         if (down.isEmpty() || new Strength(peers.size(), down).spare() > 0) {
             return List.of();
         }
@@ -145,7 +146,7 @@ public final class ServerMaintenance {
         if (check != Check.NONE
                 && peers.stream()
                         .anyMatch(peer ->
-                                votes(peer)
+                                peer.votes()
                                         && peer.address()
                                                 .host()
                                                 .equals(row.peerAddress().host()))) {
@@ -157,22 +158,14 @@ public final class ServerMaintenance {
         return List.of(new Warning(ProblemKind.PEERS.id(), server.name(), risk));
     }
 
-    /** A peer that has not answered yet is assumed to vote. */
-    private static boolean votes(PeerState peer) {
-        return switch (peer.role()) {
-            case LEADER, FOLLOWER, BUSY -> true;
-            case NEW, SILENT, REFUSING, UNREACHABLE -> false;
-        };
-    }
-
     /**
      * Waits for the server to return, ends maintenance mode, and waits until its mirrors are in
      * sync and its NVMe hosts have reconnected. Ending the mode any earlier would start the repair
      * of a server that is still booting.
      */
     public MaintenanceReport exit() {
-        Answer.MaintenanceStatus status = await(ServerMaintenance::alive);
-        if (!alive(status)) {
+        Answer.MaintenanceStatus status = await(now -> now.server().alive());
+        if (!status.server().alive()) {
             throw new StorageException(
                     ErrorCode.UNAVAILABLE,
                     "server '%s' is still down, so nothing was changed: start it and repeat the command, or use --no-wait if it will not return"
@@ -180,7 +173,7 @@ public final class ServerMaintenance {
         }
         submit(new Command.ExitMaintenance(server));
         status = await(this::inSync);
-        if (!alive(status)) {
+        if (!status.server().alive()) {
             throw notInSync("it is down again");
         }
         if (!status.failed().isEmpty()) {
@@ -197,7 +190,7 @@ public final class ServerMaintenance {
         if (!status.resyncing().isEmpty()) {
             BlockedCopies.read(metadata).checkResyncs(at -> at.server().equals(server));
         }
-        return alive(status) && status.resyncing().isEmpty();
+        return status.server().alive() && status.resyncing().isEmpty();
     }
 
     /** Ends maintenance mode, whatever the server's state. */
@@ -211,10 +204,6 @@ public final class ServerMaintenance {
                 ErrorCode.UNAVAILABLE,
                 "server '%1$s' has left maintenance mode, but %2$s: see 'ashlar explain %1$s', and repeat the command before you stop another server"
                         .formatted(server, obstacle));
-    }
-
-    private static boolean alive(Answer.MaintenanceStatus status) {
-        return status.server().alive();
     }
 
     static String names(List<String> volumes) {

@@ -13,11 +13,9 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.DeviceRow;
-import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeReference;
@@ -31,7 +29,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -206,8 +203,7 @@ public final class SiteResume {
             boolean reused =
                     servers.servers().stream()
                             .anyMatch(other ->
-                                    other.alive()
-                                            && other.peerAddress().equals(row.peerAddress()));
+                                    other.alive() && other.peerAddress().equals(row.peerAddress()));
             if (!reused && listens.test(row.peerAddress())) {
                 throw new StorageException(
                         ErrorCode.CONFLICT,
@@ -221,7 +217,7 @@ public final class SiteResume {
     private static List<LocationRow> abandoned(Waiting volume) {
         return extents(volume).stream()
                 .flatMap(extent -> extent.current().stream())
-                .map(mirror -> Objects.requireNonNull(volume.view.locations().get(mirror)))
+                .map(volume.view::location)
                 .filter(at -> !volume.suspects.contains(at.mirror()))
                 .toList();
     }
@@ -296,9 +292,7 @@ public final class SiteResume {
     private static boolean isOnline(Answer.Servers servers, LocationRow at) {
         return row(servers, at.server()).alive()
                 && servers.devices().stream()
-                        .anyMatch(device ->
-                                device.id().equals(at.device())
-                                        && device.online());
+                        .anyMatch(device -> device.id().equals(at.device()) && device.online());
     }
 
     private void override(Waiting volume, String operator) {

@@ -14,7 +14,6 @@ import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumeRow;
@@ -28,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -293,8 +291,8 @@ public record VolumeReport(
         List<Mirror> mirrors = new ArrayList<>();
         for (ExtentRow extent : view.extents()) {
             for (MirrorId id : extent.mirrors()) {
-                LocationRow location = Objects.requireNonNull(view.locations().get(id));
-                ServerRow server = Objects.requireNonNull(view.servers().get(location.server()));
+                LocationRow location = view.location(id);
+                ServerRow server = view.serverOf(id);
                 mirrors.add(
                         new Mirror(
                                 id.value(),

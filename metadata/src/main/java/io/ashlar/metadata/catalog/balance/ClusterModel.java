@@ -7,7 +7,6 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.DeviceFill;
-import io.ashlar.metadata.catalog.rules.Eligibility;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
@@ -21,7 +20,6 @@ import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorMove.Reason;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -352,7 +350,7 @@ final class ClusterModel {
         VolumePolicy policy = volume(row.volume()).policy();
         List<DeviceModel> on = row.mirrors().stream().map(this::deviceOf).toList();
         if (on.stream().map(device -> device.zone).distinct().count() == on.size()
-                && on.stream().allMatch(device -> Eligibility.matchesClass(policy, device.row))) {
+                && on.stream().allMatch(device -> policy.allowsClassOf(device.row))) {
             return List.of();
         }
         return row.mirrors().stream()

@@ -2,7 +2,6 @@ package io.ashlar.metadata.catalog.balance;
 
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
-import io.ashlar.metadata.catalog.rules.Eligibility;
 import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.VolumePolicy;
 import java.util.List;
@@ -36,7 +35,7 @@ record MirrorModel(
 
     /** Whether a device is of the class that the volume requires, if it requires one. */
     boolean classAllows(DeviceModel other) {
-        return Eligibility.matchesClass(policy, other.row);
+        return policy.allowsClassOf(other.row);
     }
 
     /** Whether another mirror of the extent is in the zone of this device. */

@@ -256,7 +256,7 @@ final class ServerPlans {
                     volumes.computeIfAbsent(
                             placed.getValue().volume(), id -> tables.volumes().require(id));
             VolumePolicy policy = volume.policy();
-            if (Eligibility.matchesClass(policy, next)) {
+            if (policy.allowsClassOf(next)) {
                 continue;
             }
             ExtentRow extent = tables.extents().require(placed.getValue().extent());

@@ -17,11 +17,6 @@ public final class Eligibility {
 
     private Eligibility() {}
 
-    /** Whether the device is of the class that the policy requires, if it requires one. */
-    public static boolean matchesClass(VolumePolicy policy, DeviceRow device) {
-        return matches(policy.deviceClass(), device);
-    }
-
     static boolean matches(Optional<DeviceClass> required, DeviceRow device) {
         return required.isEmpty() || required.equals(device.deviceClass());
     }
@@ -34,7 +29,7 @@ public final class Eligibility {
      */
     public static boolean allows(
             VolumePolicy policy, DeviceRow device, String zone, Set<String> otherZones) {
-        return matchesClass(policy, device) && !(policy.strictZones() && otherZones.contains(zone));
+        return policy.allowsClassOf(device) && !(policy.strictZones() && otherZones.contains(zone));
     }
 
     /**

@@ -12,7 +12,6 @@ import io.ashlar.metadata.catalog.rules.CandidatePool.Request;
 import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
-import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.InitialMirrors;
 import io.ashlar.metadata.model.ServerRow;
@@ -162,8 +161,7 @@ public final class Placement {
      */
     public Optional<String> shortage(String volume, VolumePolicy policy) {
         if (policy.deviceClass().isPresent()
-                && tables.devices().rows().stream()
-                        .noneMatch(d -> Eligibility.matchesClass(policy, d))) {
+                && tables.devices().rows().stream().noneMatch(policy::allowsClassOf)) {
             Set<String> classes =
                     tables.devices().rows().stream()
                             .flatMap(d -> d.deviceClass().stream())
@@ -212,8 +210,7 @@ public final class Placement {
     }
 
     private Stream<Candidate> eligible(VolumePolicy policy) {
-        return candidates.values().stream()
-                .filter(c -> Eligibility.matchesClass(policy, c.device()));
+        return candidates.values().stream().filter(c -> policy.allowsClassOf(c.device()));
     }
 
     /** Chooses a device for each mirror of a new extent. Call {@link #checkServers} first. */
