@@ -8,9 +8,7 @@ import io.ashlar.common.file.PrivateFiles;
 import io.ashlar.common.file.UnusableDirectory;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ServerRow;
 import java.io.IOException;
 import java.io.Reader;
@@ -82,7 +80,7 @@ public record ServerIdentity(ServerId server, UUID identity, ClusterId cluster) 
     }
 
     private static void refuseKnown(MetadataClient client, ServerId server, Path directory) {
-        for (ServerRow row : client.ask(new Query.ListServers(), Answer.Servers.class).servers()) {
+        for (ServerRow row : client.listServers().servers()) {
             if (row.id().equals(server)) {
                 throw new StorageException(
                         ErrorCode.ALREADY_EXISTS,

@@ -113,7 +113,8 @@ public interface MetadataClient extends AutoCloseable {
 
     /** Runs a query for one volume; empty if there is no such volume. */
     default Optional<VolumeView> findView(Query query) {
-        return StorageException.unless(ErrorCode.NOT_FOUND, () -> ask(query, Answer.Volume.class).view());
+        return StorageException.unless(
+                ErrorCode.NOT_FOUND, () -> ask(query, Answer.Volume.class).view());
     }
 
     /** Reads a volume's row by name, if it exists. */
@@ -164,5 +165,10 @@ public interface MetadataClient extends AutoCloseable {
      */
     default boolean mayIgnoreSettings() {
         return true;
+    }
+
+    /** Returns the peers of the metadata group, as ID@HOST:PORT if their ids are known. */
+    default List<String> peers() {
+        return ask(new Query.ShowStatus(true), Answer.Status.class).peers();
     }
 }

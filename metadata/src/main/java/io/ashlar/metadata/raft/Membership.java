@@ -4,8 +4,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.raft.protocol.Group;
 import java.io.IOException;
 import java.time.Duration;
@@ -126,7 +125,8 @@ public final class Membership {
     public Strength add(PeerAddress peer) {
         List<HostPort> others =
                 known.stream().filter(address -> !address.equals(peer.address())).toList();
-        JoinDiagnosis diagnosis = new JoinDiagnosis(peer, withClient(others, Membership::names));
+        JoinDiagnosis diagnosis =
+                new JoinDiagnosis(peer, withClient(others, MetadataClient::peers));
         while (true) {
             Map<HostPort, GroupInfo> infos = admin.poll(others);
             GroupInfo.Member leader = GroupAdminClient.leader(infos).orElseThrow(this::noLeader);
@@ -145,7 +145,7 @@ public final class Membership {
      *     it cannot become the leader now
      */
     public Lead transfer(String name) {
-        return withClient(known, client -> transfer(client, find(name, names(client))));
+        return withClient(known, client -> transfer(client, find(name, client.peers())));
     }
 
     private Lead transfer(RaftMetadataClient client, HostPort to) {
@@ -175,7 +175,7 @@ public final class Membership {
         do {
             over = failure.isDone(); // read first, so that the new leader answers the last query
             long asked = System.nanoTime();
-            names(client);
+            client.peers();
             longest = Math.max(longest, System.nanoTime() - asked);
         } while (!over);
         failure.join()
@@ -201,11 +201,6 @@ public final class Membership {
                                 ErrorCode.NOT_FOUND,
                                 "'%s' is not a metadata peer: the peers are %s"
                                         .formatted(name, peers)));
-    }
-
-    /** Returns the peers as {@code id@host:port}, or as an address if the leader lacks the id. */
-    private static List<String> names(RaftMetadataClient client) {
-        return client.ask(new Query.ShowStatus(true), Answer.Status.class).peers();
     }
 
     private <T> T withClient(List<HostPort> to, Function<RaftMetadataClient, T> action) {

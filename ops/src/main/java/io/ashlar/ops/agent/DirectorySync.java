@@ -4,9 +4,7 @@ import io.ashlar.common.config.ClusterAddresses;
 import io.ashlar.common.config.Machine;
 import io.ashlar.common.config.MachineList;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.raft.PeerAddress;
@@ -76,13 +74,9 @@ final class DirectorySync implements AutoCloseable {
     }
 
     private static ClusterAddresses addresses(MetadataClient cluster, MachineList list) {
-        List<ServerRow> servers =
-                cluster.ask(new Query.ListServers(false), Answer.Servers.class).servers();
+        List<ServerRow> servers = cluster.listServers().servers();
         return new ClusterAddresses(
-                cluster.ask(new Query.ShowStatus(true), Answer.Status.class).peers().stream()
-                        .sorted()
-                        .map(PeerAddress::addressOf)
-                        .toList(),
+                cluster.peers().stream().sorted().map(PeerAddress::addressOf).toList(),
                 servers.stream().map(ServerRow::nbdAddress).toList(),
                 servers.stream()
                         .flatMap(server -> server.nvme().stream())

@@ -9,7 +9,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.ops.cluster.Answers;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,7 +17,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import io.ashlar.metadata.model.ServerRow;
 
 /** The requests to the metadata group about machines and join tokens. */
 public final class Machines {
@@ -65,7 +64,7 @@ public final class Machines {
 
     /** Returns the names of the servers that are alive. */
     public static Set<String> liveServers(MetadataClient metadata) {
-        return metadata.ask(new Query.ListServers(false), Answer.Servers.class).servers().stream()
+        return metadata.listServers().servers().stream()
                 .filter(ServerRow::alive)
                 .map(server -> server.id().name())
                 .collect(Collectors.toSet());

@@ -360,7 +360,7 @@ final class GroupWorker implements AutoCloseable {
                     (transfer.overMixed() ? state.pending() : state.newest())
                             .map(point -> side(point, since)),
                     repair.ranges(group, from, data),
-                    row.volumes().stream().map(id -> groups.volume(id).volume()).toList(),
+                    row.volumes().stream().map(id -> metadata.volume(id).volume()).toList(),
                     data);
         }
 

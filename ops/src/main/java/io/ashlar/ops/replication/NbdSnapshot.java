@@ -33,7 +33,7 @@ record NbdSnapshot(SnapshotSource source, BulkClient client) implements OpenPoin
 
     static NbdSnapshot open(ClusterAccess cluster, SnapshotKey key) {
         ReplicationGroups groups = new ReplicationGroups(cluster);
-        VolumeView view = groups.volume(key.volume());
+        VolumeView view = cluster.volume(key.volume());
         SnapshotSource source =
                 new VolumeExports(cluster).source(view, groups.snapshot(view, key.snapshot()));
         return new NbdSnapshot(source, source.open());

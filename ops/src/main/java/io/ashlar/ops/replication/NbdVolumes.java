@@ -24,7 +24,6 @@ final class NbdVolumes implements ReplicaVolumes {
     private static final Duration STEP_TIME = Duration.ofSeconds(5);
 
     private final ClusterAccess cluster;
-    private final ReplicationGroups groups;
     private final VolumeExports exports;
     private final OpenPoints points = new OpenPoints();
 
@@ -33,7 +32,7 @@ final class NbdVolumes implements ReplicaVolumes {
 
     NbdVolumes(ClusterAccess cluster) {
         this.cluster = cluster;
-        this.groups = new ReplicationGroups(cluster);
+
         this.exports = new VolumeExports(cluster);
     }
 
@@ -45,7 +44,7 @@ final class NbdVolumes implements ReplicaVolumes {
 
     @Override
     public Writer writer(VolumeId volume, long publication) {
-        VolumeRow row = groups.volume(volume).volume();
+        VolumeRow row = cluster.volume(volume).volume();
         BulkClient client =
                 exports.attach(
                         exports.export(row, new PublishedName(row.name(), publication).toString()),

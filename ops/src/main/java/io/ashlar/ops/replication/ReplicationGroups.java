@@ -114,10 +114,6 @@ public final class ReplicationGroups {
                 .findAny();
     }
 
-    VolumeView volume(VolumeId id) {
-        return metadata.ask(new Query.ReadVolume(id), Answer.Volume.class).view();
-    }
-
     SnapshotRow snapshot(VolumeView volume, SnapshotId id) {
         return volume.namedSnapshots().stream()
                 .filter(row -> row.id().equals(id) && row.taken())
@@ -138,7 +134,7 @@ public final class ReplicationGroups {
         int count = row.volumes().size();
         while (count > row.initialVolumes()
                 && row.state().points().contains(point)
-                && volume(row.volumes().get(count - 1)).namedSnapshots().stream()
+                && metadata.volume(row.volumes().get(count - 1)).namedSnapshots().stream()
                         .map(SnapshotRow::id)
                         .noneMatch(point.snapshot(count - 1)::equals)) {
             count--;
@@ -150,7 +146,7 @@ public final class ReplicationGroups {
         List<VolumeId> ids = group.row().volumes();
         List<SnapshotRow> snapshots =
                 IntStream.range(0, volumesOf(group.row(), point))
-                        .mapToObj(i -> snapshot(volume(ids.get(i)), point.snapshot(i)))
+                        .mapToObj(i -> snapshot(metadata.volume(ids.get(i)), point.snapshot(i)))
                         .map(metadata::withAllPoints)
                         .toList();
         return new PointMarks(

@@ -130,7 +130,7 @@ public final class RoleChanges {
     }
 
     private List<Warning> remainingPoints(ReplicationRow row) {
-        return groups.volume(row.volumes().getFirst()).namedSnapshots().stream()
+        return cluster.volume(row.volumes().getFirst()).namedSnapshots().stream()
                 .filter(snapshot ->
                         row.state()
                                 .base()
@@ -147,7 +147,7 @@ public final class RoleChanges {
 
     private ReplicationReport served(ReplicationGroups.Found group) {
         group.row().volumes().stream()
-                .map(groups::volume)
+                .map(cluster::volume)
                 .filter(VolumeView::hasLiveHolder)
                 .forEach(view -> CoordinatorRefresh.await(cluster, view));
         return group.report();

@@ -77,7 +77,7 @@ public final class ServedCluster implements RemoteCluster {
         metadata.submit(new Command.ServePeer(name, remote, call), Answer.Done.class);
         ReplicationGroups.Found found = own(name, call.group());
         ReplicationState state = found.row().state();
-        List<VolumeView> views = found.row().volumes().stream().map(groups::volume).toList();
+        List<VolumeView> views = found.row().volumes().stream().map(metadata::volume).toList();
         return new GroupOffer(
                 found.cluster().toString(),
                 state.role().toString(),

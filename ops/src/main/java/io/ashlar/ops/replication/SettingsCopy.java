@@ -259,7 +259,7 @@ final class SettingsCopy {
     }
 
     private VolumeRow volume(VolumeId id) {
-        return groups.volume(id).volume();
+        return metadata.volume(id).volume();
     }
 
     /** A value that is invalid, or that this cluster refuses, remains a difference. */

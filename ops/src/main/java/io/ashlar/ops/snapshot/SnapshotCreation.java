@@ -185,7 +185,7 @@ public final class SnapshotCreation {
     }
 
     private VolumeView volumeOf(SnapshotRow snapshot) {
-        return metadata.ask(new Query.ReadVolume(snapshot.volume()), Answer.Volume.class).view();
+        return metadata.volume(snapshot.volume());
     }
 
     /**

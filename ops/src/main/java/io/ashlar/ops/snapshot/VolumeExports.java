@@ -102,8 +102,7 @@ public record VolumeExports(ClusterAccess cluster) {
      * identifies exports by name, and a name can be reused after a deletion.
      */
     private BulkExport export(VolumeView view, String name, Predicate<VolumeView> same) {
-        List<ServerRow> servers =
-                cluster.ask(new Query.ListServers(), Answer.Servers.class).servers();
+        List<ServerRow> servers = cluster.listServers().servers();
         Query show = new Query.ShowVolume(view.volume().name(), SnapshotName.of(name).isPresent());
         Runnable confirm =
                 () -> {

@@ -37,10 +37,7 @@ public record KeyRewrap(MetadataClient metadata, MasterKeys keys) {
         VolumeRow row =
                 VolumeReference.parse(name).isPresent()
                         ? new RecoverableVolumes(metadata).get(name).row()
-                        : metadata.ask(
-                                        new Query.ShowVolume(name, /* retained= */ true),
-                                        Answer.Volume.class)
-                                .view()
+                        : metadata.volumeOrRetained(name)
                                 .volume();
         if (row.policy().key().isEmpty()) {
             throw new StorageException(

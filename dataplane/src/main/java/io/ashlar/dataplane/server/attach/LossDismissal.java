@@ -48,7 +48,7 @@ final class LossDismissal {
         Thread.startVirtualThread(() -> {
             try {
                 if (!export.readOnly()) {
-                    dismiss(read(export.id().orElseThrow()));
+                    dismiss(client.volume(export.id().orElseThrow()));
                 }
                 reply.done(export);
             } catch (StorageException e) {
@@ -66,7 +66,7 @@ final class LossDismissal {
     void told(VolumeId volume, long losses) {
         Thread.startVirtualThread(() -> {
             try {
-                VolumeView view = read(volume);
+                VolumeView view = client.volume(volume);
                 if (view.volume().publications().several()
                         && view.extents().stream().mapToLong(ExtentRow::lossyActivations).sum()
                                 == losses) {
@@ -87,7 +87,7 @@ final class LossDismissal {
      */
     private void dismiss(VolumeView seen) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            VolumeView now = read(seen.volume().id());
+            VolumeView now = client.volume(seen.volume().id());
             boolean shared = hasOtherWriter(now);
             long told = shared ? publication : 0;
             List<Command.MemberChange> changes = changes(seen, now, told);
@@ -135,9 +135,5 @@ final class LossDismissal {
                     "volume '%s' is also published to others, which may have lost writes"
                             .formatted(view.volume().name()));
         }
-    }
-
-    private VolumeView read(VolumeId volume) {
-        return client.ask(new Query.ReadVolume(volume), Answer.Volume.class).view();
     }
 }

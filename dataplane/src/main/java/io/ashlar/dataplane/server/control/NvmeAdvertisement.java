@@ -5,7 +5,6 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.ServerRow;
@@ -59,7 +58,7 @@ public final class NvmeAdvertisement {
         }
         try {
             Answer _ = client.submit(new Command.AdvertiseNvme(self, address), Answer.class);
-            port = ownPort(client.ask(new Query.ListServers(), Answer.Servers.class).servers());
+            port = ownPort(client.listServers().servers());
             pending = false;
         } catch (StorageException e) {
             if (!pending) {

@@ -9,10 +9,8 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredGeneration;
 import io.ashlar.dataplane.store.StoredMirror;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.OfferedDevice;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DeviceRow;
 import java.io.IOException;
@@ -76,7 +74,7 @@ public final class DeviceGenerations {
     }
 
     private Map<DeviceId, DeviceGeneration> registered() {
-        return client.ask(new Query.ListServers(), Answer.Servers.class).devices().stream()
+        return client.listServers().devices().stream()
                 .collect(Collectors.toMap(DeviceRow::id, DeviceRow::generation));
     }
 

@@ -183,6 +183,6 @@ public final class AttachCommand implements Runnable {
                                         volume, /* retained= */ false, /* former= */ true),
                                 Answer.Volume.class)
                         .view(),
-                metadata.ask(new Query.ListServers(), Answer.Servers.class).servers());
+                metadata.listServers().servers());
     }
 }

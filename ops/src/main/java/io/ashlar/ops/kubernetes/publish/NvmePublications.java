@@ -48,7 +48,7 @@ public record NvmePublications(ClusterCalls cluster, String node) {
     }
 
     private List<HostPort> addresses(VolumeView view) {
-        Answer.Servers servers = cluster.ask(new Query.ListServers(), Answer.Servers.class);
+        Answer.Servers servers = cluster.listServers();
         return NvmePaths.of(view, servers.servers()).stream().map(NvmePort::address).toList();
     }
 

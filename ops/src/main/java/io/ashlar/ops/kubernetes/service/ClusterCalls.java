@@ -79,7 +79,12 @@ public final class ClusterCalls implements ClusterAccess {
 
     /** Deletes a snapshot; does nothing if it does not exist. */
     public void delete(SnapshotName name) {
-        StorageException.ignoring(ErrorCode.NOT_FOUND, () -> submit(new Command.DeleteSnapshot(name.volume(), name.snapshot()), Answer.Done.class));
+        StorageException.ignoring(
+                ErrorCode.NOT_FOUND,
+                () ->
+                        submit(
+                                new Command.DeleteSnapshot(name.volume(), name.snapshot()),
+                                Answer.Done.class));
     }
 
     /**
@@ -119,8 +124,6 @@ public final class ClusterCalls implements ClusterAccess {
 
     private List<HostPort> addresses(String volume, ClientMachine client) {
         return Addresses.of(
-                CoordinatorChoice.of(volume(volume)),
-                ask(new Query.ListServers(), Answer.Servers.class).servers(),
-                client::runs);
+                CoordinatorChoice.of(volume(volume)), listServers().servers(), client::runs);
     }
 }

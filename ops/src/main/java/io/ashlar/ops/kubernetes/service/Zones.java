@@ -2,8 +2,6 @@ package io.ashlar.ops.kubernetes.service;
 
 import csi.v1.Csi.Topology;
 import io.ashlar.grpc.CallFailure;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ServerRow;
 import io.grpc.Status;
 import java.util.Collections;
@@ -73,7 +71,7 @@ public record Zones(ClusterCalls cluster, boolean enabled) {
     }
 
     private Stream<ServerRow> servers() {
-        return cluster.ask(new Query.ListServers(), Answer.Servers.class).servers().stream();
+        return cluster.listServers().servers().stream();
     }
 
     private static Topology topology(String zone) {

@@ -4,9 +4,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Machine;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.raft.PeerAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +17,7 @@ import java.util.Optional;
 record GroupPeers(List<String> names) {
 
     static GroupPeers read(MetadataClient metadata) {
-        return new GroupPeers(
-                metadata.ask(new Query.ShowStatus(true), Answer.Status.class).peers());
+        return new GroupPeers(metadata.peers());
     }
 
     List<HostPort> addresses() {

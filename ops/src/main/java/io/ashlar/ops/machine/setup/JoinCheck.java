@@ -13,7 +13,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.ops.authority.Enrolment;
 import io.ashlar.ops.authority.JoinToken;
 import io.ashlar.ops.machine.LastCopies;
@@ -83,9 +82,8 @@ public record JoinCheck(
      */
     public static Map<String, String> answer(
             MetadataClient metadata, String member, Machine.Role role, Map<String, String> fields) {
-        Answer.Servers known = metadata.ask(new Query.ListServers(), Answer.Servers.class);
-        List<ServerRow> alive =
-                known.servers().stream().filter(ServerRow::alive).toList();
+        Answer.Servers known = metadata.listServers();
+        List<ServerRow> alive = known.servers().stream().filter(ServerRow::alive).toList();
         List<HostPort> needed = new ArrayList<>(alive.stream().map(ServerRow::nbdAddress).toList());
         boolean revoked = false;
         if (role == Machine.Role.MEMBER) {

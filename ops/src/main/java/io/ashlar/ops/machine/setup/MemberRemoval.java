@@ -51,7 +51,7 @@ public final class MemberRemoval {
                     ErrorCode.IN_USE,
                     "a machine cannot remove itself: run this command on another member");
         }
-        Answer.Servers known = servers();
+        Answer.Servers known = cluster.serverDetails();
         if (!force) {
             requireUnneeded(known);
         }
@@ -90,13 +90,13 @@ public final class MemberRemoval {
 
     /** Removes the server, or returns why it stays listed. */
     public Optional<Warning> afterRevocation() {
-        Answer.Servers known = servers();
+        Answer.Servers known = cluster.serverDetails();
         if (row(known).isEmpty()) {
             return Optional.empty();
         }
         Wait wait = new Wait(true, EXPIRY_TIMEOUT);
         while (!hasMirrors(known) && LastCopies.isAlive(known, server) && wait.tryPause()) {
-            known = servers();
+            known = cluster.serverDetails();
         }
         try {
             new ServerRetirement(cluster, server).remove(true);
@@ -120,9 +120,5 @@ public final class MemberRemoval {
                 .anyMatch(at ->
                         known.devices().get(at).server().equals(server)
                                 && known.usage().get(at).mirrors() > 0);
-    }
-
-    private Answer.Servers servers() {
-        return cluster.serverDetails();
     }
 }

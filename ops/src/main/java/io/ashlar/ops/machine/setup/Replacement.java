@@ -8,7 +8,6 @@ import io.ashlar.common.time.Polling;
 import io.ashlar.dataplane.server.ServerIdentity;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ServerRow;
@@ -62,7 +61,7 @@ final class Replacement {
      */
     void takeOver() throws IOException {
         removeOldPeer();
-        for (ServerRow old : servers().servers()) {
+        for (ServerRow old : cluster.listServers().servers()) {
             if (old.id().equals(plan.server())) {
                 cluster.submit(new Command.DrainServer(old.id(), false), Answer.Done.class);
                 cluster.submit(new Command.ExitMaintenance(old.id()), Answer.class);
@@ -98,7 +97,7 @@ final class Replacement {
         }
         Polling.until(REPORT_TIMEOUT, this::hasReportedDevices);
         List<DeviceId> old =
-                servers().devices().stream()
+                cluster.listServers().devices().stream()
                         .filter(row ->
                                 row.server().equals(plan.server())
                                         && row.state() == DeviceState.FAILED)
@@ -131,23 +130,18 @@ final class Replacement {
 
     /** The leader refuses a drain until it knows the free space of the new devices. */
     private boolean hasReportedDevices() {
-        Answer.Servers known = servers();
+        Answer.Servers known = cluster.listServers();
         List<DeviceId> reported =
                 Optional.ofNullable(known.reports().get(plan.server())).stream()
                         .flatMap(report -> report.devices().stream())
                         .map(space -> space.device())
                         .toList();
         return known.devices().stream()
-                .filter(row ->
-                        row.server().equals(plan.server()) && row.online())
+                .filter(row -> row.server().equals(plan.server()) && row.online())
                 .allMatch(row -> reported.contains(row.id()));
     }
 
     private Optional<Warning> warning(String message) {
         return Optional.of(new Warning("replacement", plan.name(), message));
-    }
-
-    private Answer.Servers servers() {
-        return cluster.ask(new Query.ListServers(), Answer.Servers.class);
     }
 }

@@ -9,8 +9,6 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.server.ServerIdentity;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.raft.ListedPeers;
 import io.ashlar.metadata.raft.MetadataPeer;
 import io.ashlar.metadata.raft.PeerAddress;
@@ -131,9 +129,7 @@ public final class Startup {
                         .count();
         long online =
                 known.devices().stream()
-                        .filter(row ->
-                                row.server().equals(plan.server())
-                                        && row.online())
+                        .filter(row -> row.server().equals(plan.server()) && row.online())
                         .count();
         if (online < Math.max(1, configured)) {
             throw new StorageException(
@@ -169,8 +165,7 @@ public final class Startup {
     }
 
     private static Answer.Servers servers(ClusterAccess cluster) {
-        return Answers.retryWhileUnavailable(
-                () -> cluster.ask(new Query.ListServers(), Answer.Servers.class));
+        return Answers.retryWhileUnavailable(() -> cluster.listServers());
     }
 
     private void start(String daemon) throws IOException {
