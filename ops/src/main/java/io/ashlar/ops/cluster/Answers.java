@@ -7,7 +7,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Rejections;
-import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -18,16 +17,6 @@ public final class Answers {
     private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(1);
 
     private Answers() {}
-
-    /** Returns the answer as the expected type, or throws if the answer is a rejection. */
-    public static <A extends Answer> A expect(Answer answer, Class<A> expected) {
-        return Rejections.expect(answer, expected);
-    }
-
-    /** Returns the volume in an answer. */
-    public static VolumeView volume(Answer answer) {
-        return expect(answer, Answer.Volume.class).view();
-    }
 
     /**
      * Retries a request while the group is unavailable, for example during start-up or an election.
@@ -51,6 +40,6 @@ public final class Answers {
                 && polling.pauseWithin(RETRY_TIMEOUT)) {
             answer = metadata.submit(command);
         }
-        return expect(answer, expected);
+        return Rejections.expect(answer, expected);
     }
 }

@@ -28,15 +28,6 @@ public final class MetadataProcess implements AutoCloseable {
         this.shown = peer.showIn(metrics);
     }
 
-    /**
-     * Starts the peer.
-     *
-     * @throws io.ashlar.common.error.StorageException as {@link MetadataPeer#start(PeerConfig)}
-     */
-    public static MetadataProcess start(PeerConfig config) {
-        return start(config, false);
-    }
-
     /** Starts the peer, with {@link MetadataPeer#startAutomatic} if {@code automatic} is set. */
     public static MetadataProcess start(PeerConfig config, boolean automatic) {
         Metrics metrics = new Metrics();

@@ -2,19 +2,15 @@ package io.ashlar.ops.daemon;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.metrics.Readiness;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.cluster.Answers;
 import java.util.LinkedHashSet;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -92,7 +88,7 @@ final class ServerReadiness implements Readiness {
         if (answer instanceof Answer.Rejected rejected && rejected.code() == ErrorCode.NOT_FOUND) {
             return true; // deleted meanwhile, or kept for its clones and resynced as usual
         }
-        VolumeView view = Answers.expect(answer, Answer.Volume.class).view();
+        VolumeView view = Rejections.expect(answer, Answer.Volume.class).view();
         return view.extents().stream()
                 .anyMatch(extent -> isBehind(view, extent) && hasSource(view, extent));
     }
@@ -104,8 +100,6 @@ final class ServerReadiness implements Readiness {
     }
 
     private static boolean hasSource(VolumeView view, ExtentRow extent) {
-        return extent.current().stream()
-                .anyMatch(mirror -> view.serverOf(mirror).alive());
+        return extent.current().stream().anyMatch(mirror -> view.serverOf(mirror).alive());
     }
-
 }

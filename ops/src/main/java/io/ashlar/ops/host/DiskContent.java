@@ -1,7 +1,5 @@
 package io.ashlar.ops.host;
 
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.tool.Tool;
 import java.io.EOFException;
@@ -60,10 +58,7 @@ public final class DiskContent {
             int length = (int) Math.min(size, CHECKED_BYTES);
             return zeros(channel, 0, length) && zeros(channel, size - length, length);
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO,
-                    "cannot check whether %s contains data: %s".formatted(disk, Reason.of(e)),
-                    e);
+            throw StorageException.io("cannot check whether " + disk + " contains data", e);
         }
     }
 

@@ -7,13 +7,13 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.PrefixUsage;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.SpaceReport;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.TextTable;
@@ -95,7 +95,7 @@ public record CapacityReport(
                                 0));
         return answer instanceof Answer.Rejected why && why.code() == ErrorCode.NOT_FOUND
                 ? Optional.empty()
-                : Answers.expect(answer, Answer.SpaceUsage.class).prefixes().stream()
+                : Rejections.expect(answer, Answer.SpaceUsage.class).prefixes().stream()
                         .filter(row -> row.prefix().equals(prefix))
                         .findFirst();
     }

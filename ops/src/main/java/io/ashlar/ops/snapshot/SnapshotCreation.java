@@ -11,12 +11,12 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.EventsReport;
 import java.time.Duration;
 import java.time.Instant;
@@ -132,7 +132,7 @@ public final class SnapshotCreation {
                 && pause(POLL_INTERVAL)) {
             answer = metadata.submit(command);
         }
-        return Answers.expect(answer, Answer.Snapshots.class).snapshots();
+        return Rejections.expect(answer, Answer.Snapshots.class).snapshots();
     }
 
     /** Sleeps, and returns false if the deadline has passed. */

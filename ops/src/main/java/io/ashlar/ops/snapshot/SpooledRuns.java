@@ -1,7 +1,5 @@
 package io.ashlar.ops.snapshot;
 
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -82,11 +80,8 @@ final class SpooledRuns extends AbstractList<SnapshotDiffReport.Run> implements 
     }
 
     private static StorageException failed(IOException e) {
-        return new StorageException(
-                ErrorCode.IO,
-                "cannot keep the changed ranges in %s: %s"
-                        .formatted(System.getProperty("java.io.tmpdir"), Reason.of(e)),
-                e);
+        return StorageException.io(
+                "cannot keep the changed ranges in " + System.getProperty("java.io.tmpdir"), e);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ashlar.ops.tables;
 
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.SnapshotId;
@@ -93,7 +94,7 @@ public final class Agreement {
                 .id()
                 .filter(cluster -> !cluster.value().equals(inventory.cluster()))
                 .ifPresent(cluster -> {
-                    throw Inventory.refused(
+                    throw StorageException.invalid(
                             "the devices belong to cluster %s, but the tables belong to cluster %s"
                                     .formatted(inventory.cluster(), cluster));
                 });

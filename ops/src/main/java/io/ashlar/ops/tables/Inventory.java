@@ -41,7 +41,7 @@ record Inventory(UUID cluster, Map<Long, List<Found>> volumes) {
      */
     static Inventory of(List<ServerWords> servers) {
         if (servers.isEmpty()) {
-            throw refused("no server is described");
+            throw StorageException.invalid("no server is described");
         }
         ServerWords first = servers.getFirst();
         Set<String> names = new HashSet<>();
@@ -50,14 +50,15 @@ record Inventory(UUID cluster, Map<Long, List<Found>> volumes) {
         for (ServerWords server : servers) {
             checkCluster("server '%s'".formatted(server.server()), server.cluster(), first);
             if (!names.add(server.server())) {
-                throw refused("server '%s' is described twice".formatted(server.server()));
+                throw StorageException.invalid(
+                        "server '%s' is described twice".formatted(server.server()));
             }
             for (DeviceWords device : server.devices()) {
                 String place = "%s of server '%s'".formatted(device.path(), server.server());
                 checkCluster("device " + place, device.cluster(), first);
                 Optional.ofNullable(devices.put(device.id(), place))
                         .ifPresent(other -> {
-                            throw refused(
+                            throw StorageException.invalid(
                                     "%s and %s are the same device, %s: one is a copy; describe the servers without it, and never start a server with it"
                                             .formatted(other, place, device.id()));
                         });
@@ -65,7 +66,7 @@ record Inventory(UUID cluster, Map<Long, List<Found>> volumes) {
                     Found found = new Found(mirror, server.server(), device);
                     Optional.ofNullable(mirrors.put(mirror.id(), found))
                             .ifPresent(other -> {
-                                throw refused(
+                                throw StorageException.invalid(
                                         "mirror %s of volume '%s' is on %s and on %s: describe the servers without the wrong device"
                                                 .formatted(
                                                         mirror.id(),
@@ -91,9 +92,5 @@ record Inventory(UUID cluster, Map<Long, List<Found>> volumes) {
                     "%s belongs to cluster %s, and server '%s' to cluster %s: leave out the servers and devices of other clusters"
                             .formatted(what, cluster, first.server(), first.cluster()));
         }
-    }
-
-    static StorageException refused(String why) {
-        return new StorageException(ErrorCode.INVALID, why);
     }
 }

@@ -4,7 +4,6 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
 import io.ashlar.common.id.MirrorId;
@@ -153,8 +152,7 @@ public final class Survey {
             DurableFile.replacePrivately(
                     file, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot write %s: %s".formatted(file, Reason.of(e)), e);
+            throw StorageException.io("cannot write " + file, e);
         }
     }
 
@@ -212,8 +210,7 @@ public final class Survey {
                             .formatted(file, e.getOriginalMessage()),
                     e);
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot read %s: %s".formatted(file, Reason.of(e)), e);
+            throw StorageException.io("cannot read " + file, e);
         }
     }
 }

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
 import io.ashlar.metadata.codec.TableRowCodec;
@@ -59,8 +58,7 @@ public final class TableText {
         try {
             DurableFile.replacePrivately(file, out -> write(out, source, rows));
         } catch (IOException | UncheckedIOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot write %s: %s".formatted(file, Reason.of(e)), e);
+            throw StorageException.io("cannot write " + file, e);
         }
     }
 
@@ -107,8 +105,7 @@ public final class TableText {
         try (BufferedReader lines = TextFile.open(file)) {
             new TableText().read(file, lines, to);
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot read %s: %s".formatted(file, Reason.of(e)), e);
+            throw StorageException.io("cannot read " + file, e);
         }
     }
 

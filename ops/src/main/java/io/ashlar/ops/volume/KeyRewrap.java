@@ -8,11 +8,10 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.ops.cluster.Answers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -37,8 +36,7 @@ public record KeyRewrap(MetadataClient metadata, MasterKeys keys) {
         VolumeRow row =
                 VolumeReference.parse(name).isPresent()
                         ? new RecoverableVolumes(metadata).get(name).row()
-                        : metadata.volumeOrRetained(name)
-                                .volume();
+                        : metadata.volumeOrRetained(name).volume();
         if (row.policy().key().isEmpty()) {
             throw new StorageException(
                     ErrorCode.INVALID, "volume '%s' is not encrypted".formatted(name));
@@ -98,7 +96,7 @@ public record KeyRewrap(MetadataClient metadata, MasterKeys keys) {
                             && (rejected.code() == ErrorCode.CONFLICT
                                     || rejected.code() == ErrorCode.NOT_FOUND);
             if (!changed) {
-                Answers.expect(answer, Answer.Volume.class);
+                Rejections.expect(answer, Answer.Volume.class);
                 done.add(VolumeReference.of(volumes.get(i), /* hasName= */ true));
             }
         }

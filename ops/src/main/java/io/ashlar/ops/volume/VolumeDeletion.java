@@ -8,11 +8,11 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Command.DeleteVolume;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.cluster.Heartbeats;
 import java.time.Duration;
@@ -62,7 +62,7 @@ public final class VolumeDeletion {
     public Answer.Done run(DeleteVolume command, Consumer<String> warnings) {
         Optional<RewriteRow> restore = restoreOf(command.name());
         Answer.Done done =
-                Heartbeats.outwait(() -> Answers.expect(submit(command), Answer.Done.class));
+                Heartbeats.outwait(() -> Rejections.expect(submit(command), Answer.Done.class));
         restore.filter(row -> !RestoreHolds.mayBeRecorded(cluster, row.id()))
                 .ifPresent(row -> RestoreHolds.release(cluster, row.id(), row.source(), warnings));
         return done;

@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Command.OverrideInSync;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
@@ -20,7 +21,6 @@ import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationView;
-import io.ashlar.ops.cluster.Answers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,8 +107,13 @@ public final class VolumeOverride {
                         acceptZeros
                                 ? OverrideInSync.Loss.MISSING_BLOCKS
                                 : OverrideInSync.Loss.FLUSHED_WRITES);
-        Answer answer = new Polling().await(REPORT_TIMEOUT, () -> metadata.submit(command), now -> !awaitsReport(now, report));
-        Answers.expect(answer, Answer.Done.class);
+        Answer answer =
+                new Polling()
+                        .await(
+                                REPORT_TIMEOUT,
+                                () -> metadata.submit(command),
+                                now -> !awaitsReport(now, report));
+        Rejections.expect(answer, Answer.Done.class);
         return report;
     }
 
@@ -152,8 +157,7 @@ public final class VolumeOverride {
             ServerRow server = Optional.ofNullable(view.servers().get(at.server())).orElseThrow();
             DeviceRow device = Optional.ofNullable(devices.get(at.device())).orElseThrow();
             boolean inSync = extent.current().contains(mirror);
-            boolean healthy =
-                    server.alive() && device.online();
+            boolean healthy = server.alive() && device.online();
             mirrors.add(
                     new OverrideReport.Mirror(
                             mirror.value(),

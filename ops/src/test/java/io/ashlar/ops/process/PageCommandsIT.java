@@ -15,11 +15,11 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.attach.BulkClient;
-import io.ashlar.ops.cluster.Answers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -160,7 +160,8 @@ class PageCommandsIT {
                     rows,
                     answer ->
                             isIdle(answer)
-                                    && !Answers.volume(answer)
+                                    && !Rejections.expect(answer, Answer.Volume.class)
+                                            .view()
                                             .servers()
                                             .containsKey(new ServerId(first)));
             cluster.ashlar("volume", "rekey", "--all", "--master-key", keys.toString());
@@ -194,7 +195,12 @@ class PageCommandsIT {
     }
 
     private static boolean isIdle(Answer volume) {
-        return Answers.volume(volume).volume().lease().holder().isEmpty();
+        return Rejections.expect(volume, Answer.Volume.class)
+                .view()
+                .volume()
+                .lease()
+                .holder()
+                .isEmpty();
     }
 
     private static String followUndeletePage(LocalCluster cluster, String words)

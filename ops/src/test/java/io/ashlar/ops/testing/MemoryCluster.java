@@ -16,6 +16,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Command.OfferedDevice;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.AttachedClient;
 import io.ashlar.metadata.model.BackupTask;
@@ -37,7 +38,6 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.table.TablesView;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.Tokens;
 import java.time.Duration;
 import java.time.Instant;
@@ -192,7 +192,7 @@ public final class MemoryCluster extends FaultyClient {
 
     /** Lists the servers with their reports and problems. */
     public Answer.Servers servers() {
-        return Answers.expect(deliver(new Query.ListServers(true)), Answer.Servers.class);
+        return Rejections.expect(deliver(new Query.ListServers(true)), Answer.Servers.class);
     }
 
     public Holder process(int server) {
@@ -250,8 +250,12 @@ public final class MemoryCluster extends FaultyClient {
 
     public VolumeView create(String name, long bytes, int mirrors) {
         VolumePolicy policy = new VolumePolicy(mirrors, 1);
-        return Answers.volume(
-                deliver(new Command.CreateVolume(UUID.randomUUID(), name, bytes, 0, policy)));
+        return Rejections.expect(
+                        deliver(
+                                new Command.CreateVolume(
+                                        UUID.randomUUID(), name, bytes, 0, policy)),
+                        Answer.Volume.class)
+                .view();
     }
 
     public void label(String volume, Map<String, String> labels) {

@@ -2,7 +2,6 @@ package io.ashlar.ops.cli.config;
 
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
 import io.ashlar.ops.apiclient.TokenFile;
@@ -110,7 +109,6 @@ public record LoginFile(Path path, boolean chosen) {
     }
 
     private StorageException failure(String verb, IOException cause) {
-        return new StorageException(
-                ErrorCode.IO, "cannot %s %s: %s".formatted(verb, path, Reason.of(cause)), cause);
+        return StorageException.io("cannot " + verb + " " + path, cause);
     }
 }

@@ -2,8 +2,6 @@ package io.ashlar.ops.kubernetes.nfs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.tool.IfEnded;
 import java.io.IOException;
@@ -61,11 +59,8 @@ public final class NfsServer {
         try {
             serve();
         } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO,
-                    "cannot serve %s as %s describes: %s"
-                            .formatted(layout.root(), shareFile, Reason.of(e)),
-                    e);
+            throw StorageException.io(
+                    "cannot serve %s as %s describes".formatted(layout.root(), shareFile), e);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
