@@ -7,17 +7,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.EpollSocketChannel;
 
 /** A link that has completed its hello exchange. Confined to its event loop. */
-final class OpenLink<S> implements PeerLink<S> {
-
-    private final LinkChannel<S, ?> owner;
-    private final Channel channel;
-    private final Hello theirs;
-
-    OpenLink(LinkChannel<S, ?> owner, Channel channel, Hello theirs) {
-        this.owner = owner;
-        this.channel = channel;
-        this.theirs = theirs;
-    }
+record OpenLink<S>(LinkChannel<S, ?> owner, Channel channel, Hello theirs) implements PeerLink<S> {
 
     @Override
     public Identity peer() {

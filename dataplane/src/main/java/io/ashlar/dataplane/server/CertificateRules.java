@@ -14,15 +14,7 @@ import java.util.Optional;
  * <p>If both authorities trust a certificate, the operator has issued it to a client that the rules
  * are meant to limit. It is then exempt only in a process of the cluster.
  */
-final class CertificateRules implements AccessRules {
-
-    private final ClientTrust trust;
-    private final AccessRules rules;
-
-    private CertificateRules(ClientTrust trust, AccessRules rules) {
-        this.trust = trust;
-        this.rules = rules;
-    }
+record CertificateRules(ClientTrust trust, AccessRules rules) implements AccessRules {
 
     static AccessRules of(Optional<TlsFiles> tls, AccessRules rules) {
         return tls.isPresent()

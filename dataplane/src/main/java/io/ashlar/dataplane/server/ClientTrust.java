@@ -14,13 +14,7 @@ import javax.net.ssl.X509TrustManager;
  * <p>The certificate of a listed machine may have expired, because qemu never reloads it. This
  * grants nothing new: a listed key can get a new certificate at any time.
  */
-final class ClientTrust implements X509TrustManager {
-
-    private final TlsFiles files;
-
-    ClientTrust(TlsFiles files) {
-        this.files = files;
-    }
+record ClientTrust(TlsFiles files) implements X509TrustManager {
 
     boolean isOfClusterAuthority(List<X509Certificate> chain) {
         return files.isListed(chain.getFirst(), Machine.Role.MEMBER)

@@ -18,19 +18,10 @@ import org.slf4j.LoggerFactory;
  * Routes requests from other servers to the shard that owns the mirror or volume. Runs on each
  * link's event loop.
  */
-final class IncomingLinks implements LinkHandler<FromPeer, ToPeer> {
+record IncomingLinks(Holder self, Placements placements, List<Shard> shards)
+        implements LinkHandler<FromPeer, ToPeer> {
 
     private static final Logger LOG = LoggerFactory.getLogger(IncomingLinks.class);
-
-    private final Holder self;
-    private final Placements placements;
-    private final List<Shard> shards;
-
-    IncomingLinks(Holder self, Placements placements, List<Shard> shards) {
-        this.self = self;
-        this.placements = placements;
-        this.shards = shards;
-    }
 
     @Override
     public void up(PeerLink<FromPeer> link) {

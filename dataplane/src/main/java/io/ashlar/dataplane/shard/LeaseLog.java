@@ -12,17 +12,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Logs when this server begins and ends coordinating a volume under a lease epoch, and passes the
  * coordinator's events on to a consumer.
+ *
+ * @param notes receives each event, with its volume's name
  */
-final class LeaseLog implements LeaseWatcher {
+record LeaseLog(BiConsumer<String, Note> notes) implements LeaseWatcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(VolumeHost.class);
-
-    private final BiConsumer<String, Note> notes;
-
-    /** Creates a log that passes each event to {@code notes}, with its volume's name. */
-    LeaseLog(BiConsumer<String, Note> notes) {
-        this.notes = notes;
-    }
 
     @Override
     public void began(ServedEpoch epoch) {

@@ -7,18 +7,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Lists snapshots page by page, so that the size of each answer is bounded. */
-public final class SnapshotPages {
+/**
+ * Lists snapshots page by page, so that the size of each answer is bounded.
+ *
+ * @param group answers the queries; it must throw if one is rejected
+ */
+public record SnapshotPages(Function<Query.ListSnapshots, Answer.Snapshots> group) {
 
     /** The number of snapshots in a page. */
     public static final int PAGE = 1000;
-
-    private final Function<Query.ListSnapshots, Answer.Snapshots> group;
-
-    /** Sends queries through {@code group}, which must throw if a query is rejected. */
-    public SnapshotPages(Function<Query.ListSnapshots, Answer.Snapshots> group) {
-        this.group = group;
-    }
 
     /** Returns all snapshots. */
     public List<SnapshotRow> all() {

@@ -12,18 +12,13 @@ import java.util.function.Predicate;
 /**
  * Lists volumes page by page, so that the size of each answer is bounded. A volume that is created
  * or deleted during the listing may or may not appear. Every other volume appears exactly once.
+ *
+ * @param group answers the queries; it must throw if one is rejected
  */
-public final class VolumePages {
+public record VolumePages(Function<Query.ListVolumes, Answer.Volumes> group) {
 
     /** The maximum number of volumes that the leader examines for one page. */
     public static final int PAGE = 1000;
-
-    private final Function<Query.ListVolumes, Answer.Volumes> group;
-
-    /** Sends queries through {@code group}, which must throw if a query is rejected. */
-    public VolumePages(Function<Query.ListVolumes, Answer.Volumes> group) {
-        this.group = group;
-    }
 
     /** Returns pages that also list the deleted volumes whose snapshots were kept. */
     public VolumePages withRetained() {

@@ -34,45 +34,26 @@ import java.util.stream.Collectors;
  *
  * <p>The mirrors that are not retiring are always on distinct servers. The coordinator relies on
  * that when it counts them.
+ *
+ * @param leaving the devices whose mirrors must be replaced
+ * @param suspect those devices, and the ones that have been down for the short grace period
+ * @param replaced the mirrors that are down, and whose replacement this leader has seen in
+ *     progress. The planner updates the set
+ * @param hopeless whether the unfinished move in a row cannot succeed
  */
-final class ExtentRepair {
+record ExtentRepair(
+        TablesView tables,
+        RepairSpace.Pass space,
+        Set<DeviceId> leaving,
+        Set<DeviceId> suspect,
+        Set<MirrorId> replaced,
+        Predicate<ExtentRow> hopeless) {
 
     /**
      * The most mirrors that an extent may have, including lost ones, as a multiple of the number
      * that its policy requires.
      */
     private static final int MAX_MIRROR_FACTOR = 2;
-
-    private final TablesView tables;
-    private final RepairSpace.Pass space;
-    private final Set<DeviceId> leaving;
-    private final Set<DeviceId> suspect;
-    private final Set<MirrorId> replaced;
-    private final Predicate<ExtentRow> hopeless;
-
-    /**
-     * Creates the planner for one pass.
-     *
-     * @param leaving the devices whose mirrors must be replaced
-     * @param suspect those devices, and the ones that have been down for the short grace period
-     * @param replaced the mirrors that are down, and whose replacement this leader has seen in
-     *     progress. The planner updates the set
-     * @param hopeless whether the unfinished move in a row cannot succeed
-     */
-    ExtentRepair(
-            TablesView tables,
-            RepairSpace.Pass space,
-            Set<DeviceId> leaving,
-            Set<DeviceId> suspect,
-            Set<MirrorId> replaced,
-            Predicate<ExtentRow> hopeless) {
-        this.tables = tables;
-        this.space = space;
-        this.leaving = leaving;
-        this.suspect = suspect;
-        this.replaced = replaced;
-        this.hopeless = hopeless;
-    }
 
     /** Whether only one server has an in-sync mirror that is online. */
     boolean hasOneCopy(ExtentRow row) {

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  * connection for the kernel's driver may not use structured replies or contexts, because they
  * change the format of replies.
  */
-final class NbdHandshake {
+record NbdHandshake(Transport wire) {
 
     /**
      * An export as the server describes it.
@@ -94,12 +94,6 @@ final class NbdHandshake {
     private static final int MAX_PAYLOAD = 64 << 10;
 
     private static final String TLS_REQUIRED = "the server requires TLS; add --tls DIR";
-
-    private final Transport wire;
-
-    NbdHandshake(Transport wire) {
-        this.wire = wire;
-    }
 
     /**
      * Reads the server's greeting, which is sent at once, and answers with the client flags.

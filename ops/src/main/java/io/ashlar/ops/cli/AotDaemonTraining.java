@@ -30,24 +30,13 @@ import java.util.stream.Stream;
  * This is the last step of {@code ashlar train}. It starts each daemon through its command line,
  * scrapes its metrics and stops it. A failure is reported but is not fatal, because it only makes
  * later starts slower.
+ *
+ * @param firstPort the first of the five consecutive ports that the daemons use
  */
-final class AotDaemonTraining {
+record AotDaemonTraining(Path directory, int firstPort, PrintWriter err) {
     private static final String LOOPBACK = "127.0.0.1:";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-
-    private final Path directory;
-    private final Path tls;
-    private final int firstPort;
-    private final PrintWriter err;
-
-    /** The daemons use five consecutive ports, starting at {@code firstPort}. */
-    AotDaemonTraining(Path directory, int firstPort, PrintWriter err) {
-        this.err = err;
-        this.directory = directory;
-        this.tls = directory.resolve("tls");
-        this.firstPort = firstPort;
-    }
 
     /**
      * Runs one peer and one server with TLS, which the training cluster lacks, and uses a volume.
@@ -59,16 +48,16 @@ final class AotDaemonTraining {
                         Optional.of(HostPort.parse(address(5))),
                         Optional.empty(),
                         List.of());
-        Enrolment.createAuthority(tls, machine, MachineList.DEFAULT_LIFETIME);
+        Enrolment.createAuthority(tls(), machine, MachineList.DEFAULT_LIFETIME);
         train("metadata", address(0), this::runServer, "--id=alone", "--peers=alone@" + address(3));
     }
 
     private void runServer() {
         // A certificate's metric has the name of its file, so each daemon needs its own.
         Path copy = directory.resolve("server-tls");
-        try (Stream<Path> files = Files.walk(tls)) {
+        try (Stream<Path> files = Files.walk(tls())) {
             for (Path file : files.toList()) {
-                Files.copy(file, copy.resolve(tls.relativize(file)));
+                Files.copy(file, copy.resolve(tls().relativize(file)));
             }
         } catch (IOException e) {
             err.println("ashlar: training continues without the daemon 'server': " + Reason.of(e));
@@ -87,7 +76,7 @@ final class AotDaemonTraining {
 
     private void useVolume() {
         execute("volume", "create", "train", "--size=1MiB", "--mirrors=1", "--output=json");
-        NbdConnector connector = NbdConnector.of(Optional.of(TlsFiles.in(tls)));
+        NbdConnector connector = NbdConnector.of(Optional.of(TlsFiles.in(tls())));
         try (BulkConnection client =
                 BulkConnection.attach(connector, HostPort.parse(address(2)), "train")) {
             client.flush();
@@ -129,7 +118,7 @@ final class AotDaemonTraining {
 
     private void execute(String... arguments) {
         Map<String, String> environment =
-                Map.of(Session.GROUP_VARIABLE, address(3), Ashlar.TLS_VARIABLE, tls.toString());
+                Map.of(Session.GROUP_VARIABLE, address(3), Ashlar.TLS_VARIABLE, tls().toString());
         int _ =
                 Ashlar.execute(
                         Ashlar.commandLine(Ashlar::connect, environment, err, err, arguments),
@@ -157,5 +146,9 @@ final class AotDaemonTraining {
         } catch (IOException e) {
             err.println("ashlar: training continues without a metrics scrape: " + Reason.of(e));
         }
+    }
+
+    private Path tls() {
+        return directory.resolve("tls");
     }
 }

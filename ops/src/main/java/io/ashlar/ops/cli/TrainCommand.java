@@ -40,7 +40,7 @@ import picocli.CommandLine.Command;
         hidden = true,
         description =
                 "Exercises a temporary cluster, so that the JVM can write its AOT " + "cache.")
-final class TrainCommand implements Runnable {
+record TrainCommand(Session session) implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(TrainCommand.class);
 
@@ -51,12 +51,6 @@ final class TrainCommand implements Runnable {
     private static final String VOLUME = "train";
     private static final int BLOCK = 4096;
     private static final int BLOCKS = 256;
-
-    private final Session session;
-
-    TrainCommand(Session session) {
-        this.session = session;
-    }
 
     @Override
     public void run() {

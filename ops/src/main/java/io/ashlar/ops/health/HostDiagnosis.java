@@ -11,16 +11,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Diagnoses the paths that the NVMe hosts of a volume have connected. */
-final class HostDiagnosis {
+record HostDiagnosis(List<HostPaths> hosts) {
 
     /** The most hosts that the findings, or the outlook, name. */
     private static final int MAX_NAMED = 10;
-
-    private final List<HostPaths> hosts;
-
-    HostDiagnosis(List<HostPaths> hosts) {
-        this.hosts = hosts;
-    }
 
     List<Finding> findings() {
         return hosts.stream()

@@ -16,16 +16,10 @@ import java.util.List;
 import java.util.Optional;
 
 /** Adds, tests and removes the receivers of notifications. */
-public final class Receivers {
+public record Receivers(ClusterAccess cluster) {
 
     /** Longer than a delivery in flight, and then the test message, can take. */
     private static final Duration TEST_TIMEOUT = Duration.ofSeconds(50);
-
-    private final ClusterAccess cluster;
-
-    public Receivers(ClusterAccess cluster) {
-        this.cluster = cluster;
-    }
 
     /** Lists the receivers, without their secrets. */
     public List<ReceiverRow> list() {

@@ -30,8 +30,10 @@ import java.util.stream.Stream;
 /**
  * Adds and removes this machine's mounts of volumes. Each step accepts its own earlier result, so
  * an interrupted change can be repeated. A lock file admits one change at a time.
+ *
+ * @param configuredDevice reads the device from a configuration file of {@code ashlar attach}.
  */
-public final class Mounts {
+public record Mounts(Function<Path, Optional<NbdDevice>> configuredDevice) {
 
     private static final Path FSTAB = Path.of("/etc/fstab");
     private static final Path CONFIGS = Path.of("/etc/ashlar");
@@ -39,15 +41,6 @@ public final class Mounts {
 
     /** The export names that are valid in the name of a unit. */
     private static final Pattern VOLUME = Pattern.compile("\\w[\\w.-]*(:\\d+)?");
-
-    private final Function<Path, Optional<NbdDevice>> configuredDevice;
-
-    /**
-     * Takes a function that reads the device from a configuration file of {@code ashlar attach}.
-     */
-    public Mounts(Function<Path, Optional<NbdDevice>> configuredDevice) {
-        this.configuredDevice = configuredDevice;
-    }
 
     /**
      * Mounts a volume now and at each boot.

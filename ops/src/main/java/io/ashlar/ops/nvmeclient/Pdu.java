@@ -4,8 +4,12 @@ import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** The constants of NVMe/TCP's protocol data units, and the encoding of those that a host sends. */
-final class Pdu {
+/**
+ * The constants of NVMe/TCP's protocol data units, and the encoding of those that a host sends.
+ *
+ * @param alignment the multiple of bytes at which the controller wants data to begin
+ */
+record Pdu(boolean digests, int alignment) {
 
     static final int IC_REQUEST = 0;
     static final int IC_RESPONSE = 1;
@@ -27,15 +31,6 @@ final class Pdu {
 
     /** The header length of all PDUs other than ICReq, ICResp and command capsules. */
     static final int HEADER_BYTES = 24;
-
-    private final boolean digests;
-    private final int alignment;
-
-    /** {@code alignment} is the multiple of bytes at which the controller wants data to begin. */
-    Pdu(boolean digests, int alignment) {
-        this.digests = digests;
-        this.alignment = alignment;
-    }
 
     /** Requests no alignment, and one R2T per command at a time. */
     static byte[] initialize(boolean digests) {

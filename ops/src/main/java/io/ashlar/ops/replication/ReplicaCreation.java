@@ -33,23 +33,13 @@ import java.util.stream.IntStream;
  * Creates the replicas of the groups that a remote offers. It never writes to a volume that it has
  * not created.
  */
-final class ReplicaCreation {
+record ReplicaCreation(MetadataClient metadata, RemoteRow row, RemoteCluster remote) {
 
     /**
      * Marks a volume with the id of the group for which it was created, so that an interrupted
      * creation can continue.
      */
     static final String CREATED_FOR = SystemLabel.REPLICA_OF.key();
-
-    private final MetadataClient metadata;
-    private final RemoteRow row;
-    private final RemoteCluster remote;
-
-    ReplicaCreation(MetadataClient metadata, RemoteRow row, RemoteCluster remote) {
-        this.metadata = metadata;
-        this.row = row;
-        this.remote = remote;
-    }
 
     static ReplicaCreation of(MetadataClient metadata, String name, RemoteCluster remote) {
         RemoteRow row =

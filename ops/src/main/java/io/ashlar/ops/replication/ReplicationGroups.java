@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Reads replication groups and their remotes from the metadata group. */
-public final class ReplicationGroups {
+public record ReplicationGroups(MetadataClient metadata) {
     private static final int PAGE = 500;
 
     /** A group, with this cluster's id and the leader's clock. */
@@ -49,12 +49,6 @@ public final class ReplicationGroups {
         public ReplicationReport report() {
             return ReplicationReport.of(view, nowMillis);
         }
-    }
-
-    private final MetadataClient metadata;
-
-    public ReplicationGroups(MetadataClient metadata) {
-        this.metadata = metadata;
     }
 
     public Answer.Replications all() {

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * was chosen by this cluster's operator, and stays. {@link FailoverWarnings} reports what differs
  * afterwards.
  */
-final class SettingsCopy {
+record SettingsCopy(MetadataClient metadata, ReplicationRow row, GroupOffer offer) {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsCopy.class);
 
     /** One volume here, at the primary, and at the primary when it was last asked. */
@@ -55,18 +55,6 @@ final class SettingsCopy {
         }
     }
 
-    private final MetadataClient metadata;
-    private final ReplicationGroups groups;
-    private final ReplicationRow row;
-    private final GroupOffer offer;
-
-    SettingsCopy(MetadataClient metadata, ReplicationRow row, GroupOffer offer) {
-        this.metadata = metadata;
-        this.groups = new ReplicationGroups(metadata);
-        this.row = row;
-        this.offer = offer;
-    }
-
     /**
      * A failure does not stop the data, but a planned promotion does not go on with outdated
      * settings.
@@ -74,7 +62,7 @@ final class SettingsCopy {
     void run(RemoteCluster remote) {
         try {
             copy(
-                    groups.settings(row.name()),
+                    groups().settings(row.name()),
                     remote.settings(row.name(), row.id(), row.settings().every()));
         } catch (StorageException e) {
             if (e.code() == ErrorCode.FENCED
@@ -91,7 +79,7 @@ final class SettingsCopy {
             return;
         }
         // The call may have hung until after a forced promotion.
-        ReplicationRow current = groups.get(row.name()).row();
+        ReplicationRow current = groups().get(row.name()).row();
         if (!current.id().equals(row.id()) || current.step() != row.step()) {
             throw new StorageException(
                     ErrorCode.FENCED,
@@ -272,5 +260,9 @@ final class SettingsCopy {
             }
             LOG.debug("a setting of group {} is not copied: {}", row.name(), e.getMessage());
         }
+    }
+
+    private ReplicationGroups groups() {
+        return new ReplicationGroups(metadata);
     }
 }

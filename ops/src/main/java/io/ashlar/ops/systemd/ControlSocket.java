@@ -23,7 +23,7 @@ import java.util.concurrent.TimeoutException;
 /**
  * The client of the script {@code control-unit}, which systemd runs as root for each connection.
  */
-public final class ControlSocket implements Units {
+public record ControlSocket(Path socket) implements Units {
     /** Where {@code ashlar-control.socket} listens. */
     private static final Path INSTALLED = Path.of("/run/ashlar-control.sock");
 
@@ -31,12 +31,6 @@ public final class ControlSocket implements Units {
 
     private static final int MAX_REPLY_BYTES = 4096;
     private static final long TIMEOUT_SECONDS = 20;
-
-    private final Path socket;
-
-    ControlSocket(Path socket) {
-        this.socket = socket;
-    }
 
     /** An agent with another TLS directory belongs to another cluster than the package's units. */
     public static Units forAgentOf(Path tls) {

@@ -21,26 +21,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Records a volume's losses as reported to a publication, because its client was told or has ended
  * (protocol.md, "Reporting lost writes").
+ *
+ * @param publication the number of the client's publication; 0 for none
  */
-final class LossDismissal {
+record LossDismissal(MetadataClient client, long publication) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LossDismissal.class);
 
     /** Each resync that completes meanwhile can make an attempt fail. */
     private static final int ATTEMPTS = 10;
-
-    private final MetadataClient client;
-    private final long publication;
-
-    /**
-     * Prepares the request.
-     *
-     * @param publication the number of the client's publication; 0 for none
-     */
-    LossDismissal(MetadataClient client, long publication) {
-        this.client = client;
-        this.publication = publication;
-    }
 
     /** Call it on the volume's loop. It detaches the volume, and replies on another thread. */
     void run(AttachedVolume volume, Reply<ExportInfo> reply) {

@@ -14,14 +14,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Reads and deletes this server's mirrors, each on the loop of its shard. Thread-safe. */
-public final class HostedMirrors implements MirrorInventory {
-    private final List<Shard> shards;
-    private final Placements placements;
-
-    public HostedMirrors(List<Shard> shards, Placements placements) {
-        this.shards = shards;
-        this.placements = placements;
-    }
+public record HostedMirrors(List<Shard> shards, Placements placements) implements MirrorInventory {
 
     /** Waits for each shard's loop in turn. */
     @Override

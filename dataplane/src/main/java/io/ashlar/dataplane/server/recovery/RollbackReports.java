@@ -16,15 +16,7 @@ import java.util.function.UnaryOperator;
  * Fetches the list of a device's in-sync mirrors from the metadata group, page by page, and reports
  * to the group those that were restored to an older state. Thread-safe.
  */
-public final class RollbackReports {
-
-    private final MetadataClient client;
-    private final Holder self;
-
-    public RollbackReports(MetadataClient client, Holder self) {
-        this.client = client;
-        this.self = self;
-    }
+public record RollbackReports(MetadataClient client, Holder self) {
 
     /**
      * The result of one pass over a device.

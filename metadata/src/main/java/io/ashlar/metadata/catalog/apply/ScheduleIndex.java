@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * Maintains the indexes of schedules, and queues the volumes whose derived schedules a write may
  * affect. In each method, an empty value means that the row does not exist.
  */
-final class ScheduleIndex {
+record ScheduleIndex(Tables tables) {
     /** What the indexes need of a schedule. */
     private record Indexed(
             long id, String counter, List<VolumeId> volumes, int keep, boolean failing) {
@@ -34,12 +34,6 @@ final class ScheduleIndex {
                     row.settings().keep(),
                     !row.failure().isEmpty());
         }
-    }
-
-    private final Tables tables;
-
-    ScheduleIndex(Tables tables) {
-        this.tables = tables;
     }
 
     /** Fills the empty indexes. */

@@ -16,7 +16,7 @@ import java.util.Set;
  * Chooses the devices for the new mirrors of existing extents: {@link Placement} ranks those that
  * have the space by the {@link SpaceRule}. Each choice reserves its space. Not thread-safe.
  */
-public final class CopyTargets {
+public record CopyTargets(Placement placement, SpaceRule space) {
 
     private static final Set<Work> ALL = Set.of(Work.values());
 
@@ -34,14 +34,6 @@ public final class CopyTargets {
 
         /** No device qualifies, regardless of its free space. */
         record NoDevice() implements Choice {}
-    }
-
-    private final Placement placement;
-    private final SpaceRule space;
-
-    public CopyTargets(Placement placement, SpaceRule space) {
-        this.placement = placement;
-        this.space = space;
     }
 
     /**

@@ -31,7 +31,13 @@ import org.slf4j.LoggerFactory;
  * The steps of CreateVolume and DeleteVolume that depend on the volume's claim and storage class:
  * the restore of a backup, labels and schedules. Callers hold the volume's lock.
  */
-public final class Claims {
+public record Claims(
+        ClusterCalls cluster,
+        Optional<Kubernetes> kubernetes,
+        Optional<BackupStoreAccess> store,
+        Set<String> allowedRestores,
+        Restores restores,
+        EarlierBackups earlier) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Claims.class);
 
@@ -53,30 +59,6 @@ public final class Claims {
      * @param completion the step to run once the volume exists
      */
     public record Prepared(Optional<RestoreSource> restoredFrom, Runnable completion) {}
-
-    private final ClusterCalls cluster;
-    private final Optional<Kubernetes> kubernetes;
-    private final Optional<BackupStoreAccess> store;
-    private final Set<String> allowedRestores;
-    private final Restores restores;
-    private final EarlierBackups earlier;
-    private final VolumeSchedules schedules;
-
-    public Claims(
-            ClusterCalls cluster,
-            Optional<Kubernetes> kubernetes,
-            Optional<BackupStoreAccess> store,
-            Set<String> allowedRestores,
-            Restores restores,
-            EarlierBackups earlier) {
-        this.earlier = earlier;
-        this.cluster = cluster;
-        this.kubernetes = kubernetes;
-        this.store = store;
-        this.allowedRestores = allowedRestores;
-        this.restores = restores;
-        this.schedules = new VolumeSchedules(cluster);
-    }
 
     /** Checks the class's schedules, and restores the volume if its claim asks for that. */
     public Prepared prepare(String volume, CreateVolumeRequest wanted, VolumePolicy policy) {
@@ -102,7 +84,7 @@ public final class Claims {
         }
         String storageClass = claim.map(Kubernetes.Claim::storageClass).orElse("");
         Map<String, String> labels = name.map(known -> known.labels(storageClass)).orElse(Map.of());
-        return new Prepared(source, () -> schedules.set(volume, labels, planned));
+        return new Prepared(source, () -> schedules().set(volume, labels, planned));
     }
 
     private boolean wouldStartEmptyUnasked(
@@ -265,7 +247,7 @@ public final class Claims {
         Optional<VolumeRow> found = cluster.findVolume(volume);
         if (found.isPresent()
                 && new RecoverableVolumes(cluster).settings().undeletePeriod().isPresent()
-                && schedules.ownsAllSnapshots(found.get())) {
+                && schedules().ownsAllSnapshots(found.get())) {
             // In one step, so that an undelete brings back the schedule and its snapshots.
             Command.DeleteVolume whole =
                     new Command.DeleteVolume(volume, /* force= */ false, /* snapshots= */ true)
@@ -278,9 +260,13 @@ public final class Claims {
                             .filter(row -> ReplicationPoint.isNamedAsPoint(row.id(), row.name()))
                             .map(row -> new SnapshotName(volume, row.name()))
                             .toList();
-            found.ifPresent(schedules::removeSnapshots);
+            found.ifPresent(schedules()::removeSnapshots);
             cluster.delete(volume);
             points.forEach(cluster::delete);
         }
+    }
+
+    private VolumeSchedules schedules() {
+        return new VolumeSchedules(cluster);
     }
 }

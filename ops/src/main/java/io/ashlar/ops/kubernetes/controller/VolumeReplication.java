@@ -48,7 +48,7 @@ import replication.Replication.ResyncVolumeResponse;
  * The replication service of csi-addons. A volume gets a group of its own, unless it is in one
  * already.
  */
-public final class VolumeReplication {
+public record VolumeReplication(ClusterCalls cluster, OperationLocks locks) {
 
     private static final String REMOTE = "remote";
     private static final String INTERVAL = "schedulingInterval";
@@ -56,16 +56,6 @@ public final class VolumeReplication {
 
     /** Less than the three minutes after which the sidecar gives up. */
     private static final Duration PROMOTION_TIMEOUT = Duration.ofSeconds(80);
-
-    private final ClusterCalls cluster;
-    private final ReplicationGroups groups;
-    private final OperationLocks locks;
-
-    public VolumeReplication(ClusterCalls cluster, OperationLocks locks) {
-        this.cluster = cluster;
-        this.groups = new ReplicationGroups(cluster);
-        this.locks = locks;
-    }
 
     public void addTo(Methods methods) {
         methods.add(GetCapabilitiesRequest.parser(), _ -> capabilities());
@@ -137,7 +127,7 @@ public final class VolumeReplication {
     private Optional<ReplicationGroups.Found> find(String volume) {
         return Optional.ofNullable(
                         cluster.volume(volume).volume().labels().get(ReplicationRow.LABEL))
-                .flatMap(groups::find);
+                .flatMap(new ReplicationGroups(cluster)::find);
     }
 
     private ReplicationGroups.Found group(String volume) {

@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
  * Linux's NVMe over TCP host, controlled through {@code /dev/nvme-fabrics} and sysfs. The kernel
  * may remove a controller at any time, so a file that has disappeared is no error. Thread-safe.
  */
-public final class NvmeHost {
+public record NvmeHost(Path root, Control control) {
 
     /** The calls that have an effect outside this process. */
     interface Control {
@@ -82,14 +82,6 @@ public final class NvmeHost {
     private static final Pattern ADDRESS = Pattern.compile("traddr=([^,]+),trsvcid=(\\d+).*");
     private static final int RECONNECT_DELAY_SECONDS = 2;
     private static final int PROBE_TIMEOUT_MILLIS = 3000;
-
-    private final Path root;
-    private final Control control;
-
-    NvmeHost(Path root, Control control) {
-        this.root = root;
-        this.control = control;
-    }
 
     /** Returns the host of this machine's kernel. */
     public static NvmeHost local() {

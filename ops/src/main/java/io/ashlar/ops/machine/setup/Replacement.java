@@ -34,26 +34,9 @@ import java.util.function.Consumer;
  * Takes over the peer and the server of a dead machine. The server keeps its identity, so its old
  * devices stay in the tables, as failed ones, until their mirrors are rebuilt.
  */
-final class Replacement {
+record Replacement(Installation machine, MachinePlan plan, ClusterAccess cluster) {
 
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(30);
-
-    private final Installation machine;
-    private final MachinePlan plan;
-    private final ClusterAccess cluster;
-
-    /**
-     * Exists until the old devices are removed. A device that fails after that is not this
-     * command's to remove.
-     */
-    private final Path unfinished;
-
-    Replacement(Installation machine, MachinePlan plan, ClusterAccess cluster) {
-        this.machine = machine;
-        this.plan = plan;
-        this.cluster = cluster;
-        this.unfinished = machine.data.resolve("replacing");
-    }
 
     /**
      * Runs before the server's first start. The identity is written last, and marks this step as
@@ -67,7 +50,7 @@ final class Replacement {
                 cluster.submit(new Command.ExitMaintenance(old.id()), Answer.class);
                 ClusterId id = cluster.clusterId();
                 machine.account.run(() -> {
-                    DurableFile.replace(unfinished, "");
+                    DurableFile.replace(unfinished(), "");
                     ServerIdentity.adopt(machine.server(), old, id);
                 });
             }
@@ -92,7 +75,7 @@ final class Replacement {
      * Rebuilds the old devices' mirrors without the usual delay, and then removes these devices.
      */
     Optional<Warning> rebuild(Wait wait, Consumer<String> progress) throws IOException {
-        if (!Files.exists(unfinished)) {
+        if (!Files.exists(unfinished())) {
             return Optional.empty();
         }
         Polling.until(REPORT_TIMEOUT, this::hasReportedDevices);
@@ -124,7 +107,7 @@ final class Replacement {
             new MirrorMoves(cluster).awaitDrained(device, wait);
             cluster.submit(new Command.RemoveDevice(plan.server(), device), Answer.Done.class);
         }
-        machine.account.run(() -> Files.delete(unfinished));
+        machine.account.run(() -> Files.delete(unfinished()));
         return Optional.empty();
     }
 
@@ -143,5 +126,9 @@ final class Replacement {
 
     private Optional<Warning> warning(String message) {
         return Optional.of(new Warning("replacement", plan.name(), message));
+    }
+
+    private Path unfinished() {
+        return machine.data.resolve("replacing");
     }
 }

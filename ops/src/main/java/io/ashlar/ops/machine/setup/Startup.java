@@ -36,23 +36,13 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** Starts the daemons of a configured machine, and waits until they serve. */
-public final class Startup {
+public record Startup(Installation machine, MachinePlan plan, Consumer<String> progress) {
 
     private static final Duration STEP_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration TOKEN_VALIDITY = Duration.ofHours(1);
 
     private interface Condition {
         boolean holds() throws IOException;
-    }
-
-    private final Installation machine;
-    private final MachinePlan plan;
-    private final Consumer<String> progress;
-
-    public Startup(Installation machine, MachinePlan plan, Consumer<String> progress) {
-        this.machine = machine;
-        this.plan = plan;
-        this.progress = progress;
     }
 
     /** {@code rebuild} limits only the wait for a replacement's mirrors. */

@@ -20,15 +20,7 @@ import java.util.function.Consumer;
  * beside the file, and then moved into place. It has its final file name from the start, because
  * some formats store that name inside the image.
  */
-final class ImageReplacement {
-
-    private final Path destination;
-    private final Path directory;
-
-    private ImageReplacement(Path destination, Path directory) {
-        this.destination = destination;
-        this.directory = directory;
-    }
+record ImageReplacement(Path destination, Path directory) {
 
     /**
      * Writes an image. A file that is replaced keeps its owner, and its mode unless that is open to
