@@ -37,13 +37,20 @@ public final class Polling {
 
     /** Polls until a condition holds. Returns false after the timeout, or an interrupt. */
     public static boolean until(Duration timeout, BooleanSupplier done) {
+        return until(timeout, done::getAsBoolean, holds -> holds);
+    }
+
+    /**
+     * Polls until a value is {@code done}. Returns it, or the last one after the timeout or an
+     * interrupt.
+     */
+    public static <T> T until(Duration timeout, Supplier<T> poll, Predicate<T> done) {
         Polling polling = quick();
-        while (!done.getAsBoolean()) {
-            if (!polling.pauseWithin(timeout)) {
-                return false;
-            }
+        T value = poll.get();
+        while (!done.test(value) && polling.pauseWithin(timeout)) {
+            value = poll.get();
         }
-        return true;
+        return value;
     }
 
     /**
@@ -87,7 +94,7 @@ public final class Polling {
         }
     }
 
-    /** Polls until a value is {@code done}, and returns it, or the last one after the timeout. */
+    /** Like {@link #until}, but at this object's pace, from its start, and despite interrupts. */
     public <T> T await(Duration timeout, Supplier<T> poll, Predicate<T> done) {
         T value = poll.get();
         while (!done.test(value) && !exceeds(timeout)) {

@@ -526,13 +526,11 @@ public final class StorageServer implements AutoCloseable {
 
     /** Reads the cluster id. Waits up to 30 s, because a new group must first elect a leader. */
     private static ClusterId clusterOf(MetadataClient client) {
-        Polling polling = Polling.quick();
-        Answer answer;
-        do {
-            answer = client.ask(new Query.ShowStatus(true));
-        } while (answer instanceof Answer.Rejected rejected
-                && rejected.code() == ErrorCode.UNAVAILABLE
-                && polling.pauseWithin(ELECTION_WAIT));
+        Answer answer =
+                Polling.until(
+                        ELECTION_WAIT,
+                        () -> client.ask(new Query.ShowStatus(true)),
+                        now -> !Rejections.is(now, ErrorCode.UNAVAILABLE));
         return Rejections.expect(answer, Answer.Status.class).cluster();
     }
 

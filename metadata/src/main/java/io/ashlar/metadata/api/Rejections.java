@@ -33,4 +33,9 @@ public final class Rejections {
                 "volume '%s' is protected from deletion: run 'ashlar volume unprotect %s' first"
                         .formatted(name, name));
     }
+
+    /** Whether an answer is a rejection with this code. */
+    public static boolean is(Answer answer, ErrorCode code) {
+        return answer instanceof Answer.Rejected rejected && rejected.code() == code;
+    }
 }

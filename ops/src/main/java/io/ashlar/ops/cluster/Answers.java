@@ -33,13 +33,11 @@ public final class Answers {
      */
     public static <A extends Answer> A submitWhenReady(
             MetadataClient metadata, Command command, Class<A> expected) {
-        Polling polling = Polling.quick();
-        Answer answer = metadata.submit(command);
-        while (answer instanceof Answer.Rejected why
-                && why.code() == ErrorCode.UNAVAILABLE
-                && polling.pauseWithin(RETRY_TIMEOUT)) {
-            answer = metadata.submit(command);
-        }
+        Answer answer =
+                Polling.until(
+                        RETRY_TIMEOUT,
+                        () -> metadata.submit(command),
+                        now -> !Rejections.is(now, ErrorCode.UNAVAILABLE));
         return Rejections.expect(answer, expected);
     }
 }

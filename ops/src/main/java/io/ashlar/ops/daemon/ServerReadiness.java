@@ -85,7 +85,7 @@ final class ServerReadiness implements Readiness {
 
     private boolean canCatchUp(String volume) {
         Answer answer = metadata.ask(new Query.ShowVolume(volume));
-        if (answer instanceof Answer.Rejected rejected && rejected.code() == ErrorCode.NOT_FOUND) {
+        if (Rejections.is(answer, ErrorCode.NOT_FOUND)) {
             return true; // deleted meanwhile, or kept for its clones and resynced as usual
         }
         VolumeView view = Rejections.expect(answer, Answer.Volume.class).view();

@@ -93,7 +93,7 @@ public record CapacityReport(
                                 policy.deviceClass().map(DeviceClass::name).orElse(""),
                                 "",
                                 0));
-        return answer instanceof Answer.Rejected why && why.code() == ErrorCode.NOT_FOUND
+        return Rejections.is(answer, ErrorCode.NOT_FOUND)
                 ? Optional.empty()
                 : Rejections.expect(answer, Answer.SpaceUsage.class).prefixes().stream()
                         .filter(row -> row.prefix().equals(prefix))

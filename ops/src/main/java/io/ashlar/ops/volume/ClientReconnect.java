@@ -26,18 +26,17 @@ public record ClientReconnect(MetadataClient metadata, String volume) {
         // Every poll repeats the request with the same id. A new metadata leader does not know the
         // old leader's requests, and a server acts on each id only once.
         Query query = new Query.WantReconnect(volume, new SecureRandom().nextLong());
-        Polling polling = Polling.quick();
-        while (true) {
-            List<ServerId> awaited = metadata.ask(query, Answer.Reconnect.class).awaited();
-            if (awaited.isEmpty()) {
-                return new DoneReport("reconnected", volume);
-            }
-            if (!polling.pauseWithin(TIMEOUT)) {
-                throw new StorageException(
-                        ErrorCode.UNAVAILABLE,
-                        "clients of volume '%s' at %s were not disconnected: no confirmation within %d s"
-                                .formatted(volume, awaited, TIMEOUT.toSeconds()));
-            }
+        List<ServerId> awaited =
+                Polling.until(
+                        TIMEOUT,
+                        () -> metadata.ask(query, Answer.Reconnect.class).awaited(),
+                        List::isEmpty);
+        if (!awaited.isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.UNAVAILABLE,
+                    "clients of volume '%s' at %s were not disconnected: no confirmation within %d s"
+                            .formatted(volume, awaited, TIMEOUT.toSeconds()));
         }
+        return new DoneReport("reconnected", volume);
     }
 }

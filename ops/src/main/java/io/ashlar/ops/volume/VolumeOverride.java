@@ -119,8 +119,7 @@ public final class VolumeOverride {
 
     /** Whether the mirror's server is up, and may not have reported the mirror's content yet. */
     private boolean awaitsReport(Answer answer, OverrideReport report) {
-        return answer instanceof Answer.Rejected no
-                && no.code() == ErrorCode.UNAVAILABLE
+        return Rejections.is(answer, ErrorCode.UNAVAILABLE)
                 && report.mirrors().stream()
                         .anyMatch(m ->
                                 m.id() == chosen.value()

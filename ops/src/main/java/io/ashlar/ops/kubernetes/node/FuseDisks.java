@@ -278,14 +278,9 @@ public final class FuseDisks implements Disks {
 
     /** Retries until the attempt returns no error message, for up to 10 seconds. */
     private static void await(Path device, Supplier<Optional<String>> attempt) {
-        Polling polling = Polling.quick();
-        Optional<String> problem = attempt.get();
-        while (problem.isPresent()) {
-            if (!polling.pauseWithin(TIMEOUT)) {
-                throw new StorageException(ErrorCode.UNAVAILABLE, device + ": " + problem.get());
-            }
-
-            problem = attempt.get();
+        Optional<String> problem = Polling.until(TIMEOUT, attempt, Optional::isEmpty);
+        if (problem.isPresent()) {
+            throw new StorageException(ErrorCode.UNAVAILABLE, device + ": " + problem.get());
         }
     }
 
