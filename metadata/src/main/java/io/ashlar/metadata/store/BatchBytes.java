@@ -1,12 +1,11 @@
 package io.ashlar.metadata.store;
 
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
-import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -28,27 +27,7 @@ final class BatchBytes implements Bytes, AutoCloseable {
     private final BitSet changed = new BitSet();
 
     /** Not a record, which would compare the array by identity. */
-    private static final class Key {
-        private final int column;
-        private final byte[] bytes;
-
-        Key(int column, byte[] bytes) {
-            this.column = column;
-            this.bytes = bytes;
-        }
-
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Key key
-                    && column == key.column
-                    && Arrays.equals(bytes, key.bytes);
-        }
-
-        @Override
-        public int hashCode() {
-            return 31 * Arrays.hashCode(bytes) + column;
-        }
-    }
+    private record Key(int column, ByteBuffer bytes) {}
 
     BatchBytes(Database database) {
         this.database = database;
@@ -56,7 +35,7 @@ final class BatchBytes implements Bytes, AutoCloseable {
 
     @Override
     public Optional<byte[]> get(int column, byte[] key) {
-        Optional<byte[]> row = recent.get(new Key(column, key));
+        Optional<byte[]> row = recent.get(new Key(column, ByteBuffer.wrap(key)));
         if (row == null) {
             row = read(column, key);
             remember(column, key, row);
@@ -68,7 +47,7 @@ final class BatchBytes implements Bytes, AutoCloseable {
         if (recent.size() == MOST_RECENT) {
             recent.clear();
         }
-        recent.put(new Key(column, key), row);
+        recent.put(new Key(column, ByteBuffer.wrap(key)), row);
     }
 
     /** Whether a row of a column family was put or removed. */
