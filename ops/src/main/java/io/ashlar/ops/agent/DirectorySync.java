@@ -91,8 +91,7 @@ final class DirectorySync implements AutoCloseable {
             // An earlier reply may have shown that this member was removed.
             if (!member.equals(self) && directory.machines().members().contains(member)) {
                 try {
-                    Map<String, String> state =
-                            agents.call(member, AgentClient.STATE, Map.of(), AgentClient.TIMEOUT);
+                    Map<String, String> state = agents.call(member, AgentClient.STATE, Map.of());
                     // With the same list, its addresses may be older than those here.
                     if (TlsDirectory.machinesIn(state).version() > directory.machines().version()) {
                         directory.update(state);

@@ -134,7 +134,7 @@ final class Joins {
 
     private boolean answers(Machine member) {
         try {
-            var _ = agents.call(member, AgentClient.HELLO, Map.of(), AgentClient.TIMEOUT);
+            var _ = agents.call(member, AgentClient.HELLO, Map.of());
             return true;
         } catch (StorageException e) {
             return e.code() != ErrorCode.UNAVAILABLE;

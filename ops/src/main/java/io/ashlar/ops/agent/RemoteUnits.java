@@ -49,11 +49,7 @@ public record RemoteUnits(AgentClient client, Machine member) implements Units {
     @Override
     public UnitState request(Units.Action action, Unit unit) {
         Map<String, String> reply =
-                client.call(
-                        member,
-                        PATH,
-                        Map.of("action", action.name(), "unit", unit.name()),
-                        AgentClient.TIMEOUT);
+                client.call(member, PATH, Map.of("action", action.name(), "unit", unit.name()));
         return new UnitState(
                 Fields.get(reply, "state"),
                 reply.getOrDefault("invocation", ""),
@@ -62,17 +58,12 @@ public record RemoteUnits(AgentClient client, Machine member) implements Units {
 
     @Override
     public List<String> mistakes(Unit unit) {
-        try {
-            return client.call(member, CHECK, Map.of("unit", unit.name()), AgentClient.TIMEOUT)
-                    .getOrDefault("mistakes", "")
-                    .lines()
-                    .toList();
-        } catch (StorageException e) {
-            if (e.code() == ErrorCode.WRONG_VERSION) {
-                return List.of(); // the machine has 0.3.0, with which the daemon already runs
-            }
-            throw e;
-        }
+        // A machine with 0.3.0 refuses the call, but its daemon already runs with that release.
+        return StorageException.unless(
+                        ErrorCode.WRONG_VERSION,
+                        () -> client.call(member, CHECK, Map.of("unit", unit.name())))
+                .map(reply -> reply.getOrDefault("mistakes", "").lines().toList())
+                .orElse(List.of());
     }
 
     private static Unit unit(Map<String, String> fields) {

@@ -29,7 +29,7 @@ public final class AgentClient {
     public static final String REFRESH = "/refresh";
 
     /** The time limit of a request that needs no long work. */
-    public static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private final TlsDirectory directory;
 
@@ -43,10 +43,9 @@ public final class AgentClient {
      * @throws StorageException that of the route, or {@code UNAVAILABLE}, after which the outcome
      *     is unknown
      */
-    public Map<String, String> call(
-            Machine member, String path, Map<String, String> fields, Duration timeout) {
+    public Map<String, String> call(Machine member, String path, Map<String, String> fields) {
         try (AgentConnection connection =
-                new AgentConnection(member.agent().orElseThrow(), timeout)) {
+                new AgentConnection(member.agent().orElseThrow(), TIMEOUT)) {
             return connection.post(member.key(), directory.key(), path, fields);
         }
     }
@@ -55,7 +54,7 @@ public final class AgentClient {
     public Map<String, String> callAny(String path, Map<String, String> fields) {
         List<Machine> members = new ArrayList<>(directory.machines().members());
         Collections.shuffle(members);
-        return firstSuccess(members, member -> call(member, path, fields, TIMEOUT));
+        return firstSuccess(members, member -> call(member, path, fields));
     }
 
     /** If all fail, throws the first refusal, or else all the reasons for unavailability. */
@@ -87,7 +86,7 @@ public final class AgentClient {
             for (Machine member : members) {
                 threads.execute(() -> {
                     try {
-                        var _ = call(member, REFRESH, Map.of(), TIMEOUT);
+                        var _ = call(member, REFRESH, Map.of());
                     } catch (StorageException e) {
                         failures.put(member.name(), String.valueOf(e.getMessage()));
                     }
