@@ -1,8 +1,10 @@
 package io.ashlar.common.objects;
 
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.time.Instant;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -29,6 +31,16 @@ public interface ObjectStore extends AutoCloseable {
      *     be read
      */
     record Entry(String name, long bytes, Instant modified, boolean archived) {}
+
+    /**
+     * An object that was created, overwritten or deleted after the time of a view.
+     *
+     * @param bytesThen empty if it did not exist at that time
+     * @param bytesNow empty if it does not exist now
+     * @param undo makes the object in the store itself what it was at that time. It erases no
+     *     version that has data
+     */
+    record Change(String name, OptionalLong bytesThen, OptionalLong bytesNow, Runnable undo) {}
 
     /** Reads a whole object. Fails with {@code NOT_FOUND} if it does not exist. */
     byte[] read(String name);
@@ -66,6 +78,37 @@ public interface ObjectStore extends AutoCloseable {
     /** Deletes those of the objects that exist, in any order. */
     default void deleteAll(List<String> names) {
         names.forEach(this::delete);
+    }
+
+    /** Asks the store how it protects its objects. */
+    default Protection protection() {
+        return Protection.of(Protection.Kind.NONE);
+    }
+
+    /**
+     * Locks the current version of an object at least until a time. A lock is never shortened.
+     * Fails with {@code NOT_FOUND} if the object does not exist.
+     *
+     * @param protection that of this store, which must lock its objects
+     * @return the end of the lock that the object had before; in the past if it had none
+     */
+    default Instant lock(String name, Instant until, Protection protection) {
+        throw new StorageException(ErrorCode.INVALID, "this store cannot lock objects");
+    }
+
+    /**
+     * Returns a read-only view of the objects as they were just before a time. Closing it closes
+     * this store. Fails with {@code INVALID} if the store keeps no earlier versions.
+     */
+    default ObjectStore asOf(Instant time) {
+        throw new StorageException(
+                ErrorCode.INVALID,
+                "this store keeps no earlier versions: --as-of needs an S3 bucket with versioning");
+    }
+
+    /** Lists how the store has changed since the time of this view; nothing if this is no view. */
+    default List<Change> laterChanges() {
+        return List.of();
     }
 
     /**

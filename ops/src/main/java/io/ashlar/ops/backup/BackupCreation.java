@@ -61,6 +61,27 @@ public record BackupCreation(
 
     /** Backs up the snapshot {@code VOLUME@NAME}, or a volume's current content. */
     public Backup create(Backups backups, String target, boolean full) {
+        return locked(backups, createUnlocked(backups, target, full));
+    }
+
+    /**
+     * Extends the locks that protect a backup. This comes after the backup is recorded, so that the
+     * next one builds on it even if this fails.
+     */
+    private static Backup locked(Backups backups, Backup backup) {
+        try {
+            backups.extendLocks(List.of(backup.volume()));
+            return backup;
+        } catch (StorageException e) {
+            throw new StorageException(
+                    e.code(),
+                    "backup '%s' is stored, but its locks were not extended: %s"
+                            .formatted(backup.fullName(), e.getMessage()),
+                    e);
+        }
+    }
+
+    private Backup createUnlocked(Backups backups, String target, boolean full) {
         SaveOperation operation = creation(backups, full);
         return SnapshotName.of(target)
                 .map(given -> save(operation, target, given.snapshot(), () -> {}))
@@ -74,7 +95,7 @@ public record BackupCreation(
 
     /** Backs up a volume's current content, and repairs its earlier backups with that data. */
     public Backup repair(Backups backups, String volume) {
-        return saveCurrent(backups::repair, volume);
+        return locked(backups, saveCurrent(backups::repair, volume));
     }
 
     /**
@@ -86,7 +107,7 @@ public record BackupCreation(
         Optional<Backup> made = find(backups, volume, name);
         if (made.isPresent()) {
             deleteOrReport(temporary);
-            return made.get();
+            return locked(backups, made.get());
         }
         VolumeView view = cluster.volume(volume);
         if (view.volume().labels().containsKey(Labels.RESTORING)) {
@@ -98,7 +119,7 @@ public record BackupCreation(
                 .noneMatch(row -> row.name().equals(temporary.snapshot()))) {
             take(temporary);
         }
-        return saveAndDelete(creation(backups, full), temporary, name);
+        return locked(backups, saveAndDelete(creation(backups, full), temporary, name));
     }
 
     /** Backs up a snapshot, unless the store has the backup of this very snapshot. */
@@ -109,6 +130,7 @@ public record BackupCreation(
                 .filter(made ->
                         made.snapshotId() == row.id().value()
                                 && made.cluster().equals(cluster.clusterId().toString()))
+                .map(made -> locked(backups, made))
                 .orElseGet(() -> create(backups, snapshot.toString(), full));
     }
 

@@ -11,6 +11,7 @@ import java.util.Optional;
  * The settings of a registered backup store, without its secrets.
  *
  * @param secretsFile the kit from which processes read the secrets, if these are not in the tables
+ * @param protection how a bucket protects the backups, if the command has asked it
  * @param savedKit the recovery kit that the command has written
  */
 public record StoreReport(
@@ -22,6 +23,7 @@ public record StoreReport(
         boolean ownCa,
         Optional<String> accessKeyId,
         Optional<String> secretsFile,
+        Optional<String> protection,
         Optional<String> savedKit,
         boolean kitConfirmed,
         VerificationReport verification)
@@ -30,6 +32,7 @@ public record StoreReport(
     public static StoreReport of(
             StoreRow row,
             BucketSettings bucket,
+            Optional<String> protection,
             Optional<String> savedKit,
             VerificationRow verification) {
         return new StoreReport(
@@ -41,6 +44,7 @@ public record StoreReport(
                 !bucket.ca().isEmpty(),
                 nonEmpty(bucket.accessKey()),
                 nonEmpty(row.kitFile()),
+                protection,
                 savedKit,
                 row.kitConfirmed(),
                 VerificationReport.of(verification));
@@ -61,6 +65,7 @@ public record StoreReport(
         table.row(
                 "secrets",
                 secretsFile.map(file -> "in " + file).orElse("encrypted in the cluster"));
+        protection.ifPresent(text -> table.row("protection", text));
         table.row("last verified", verification.lastVerified().orElse("never"));
         verification.addTo(table);
         return table

@@ -41,7 +41,7 @@ enum LoginUse {
 
     /** These need no cluster if they are given the location of a store. */
     private static final String ON_STORE =
-            "backup (list|verify|claims|tables|prune|delete|release|serve)";
+            "backup (list|verify|claims|tables|prune|delete|release|serve)|store rewind";
 
     /** The options for which the API has no equivalent. */
     private static final Map<String, List<String>> DIRECT_OPTIONS =
@@ -103,7 +103,7 @@ enum LoginUse {
                 ? Optional.of(command.hasMatchedOption("--kit") ? "--kit" : "--store LOCATION")
                 : Stream.concat(
                                 DIRECT_OPTIONS.getOrDefault(name(command), List.of()).stream(),
-                                Stream.of("--key"))
+                                Stream.of("--key", "--as-of"))
                         .filter(command::hasMatchedOption)
                         .findFirst();
     }

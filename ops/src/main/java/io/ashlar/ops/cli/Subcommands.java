@@ -1,6 +1,7 @@
 package io.ashlar.ops.cli;
 
 import io.ashlar.ops.backup.cli.BackupCommands;
+import io.ashlar.ops.backup.cli.RewindCommand;
 import io.ashlar.ops.backup.cli.RewriteCommands;
 import io.ashlar.ops.backup.cli.ScheduledBackupCommands;
 import io.ashlar.ops.backup.cli.SourceCommands;
@@ -169,6 +170,7 @@ final class Subcommands {
                         CommandLine.getCommandMethods(parent.getCommand().getClass(), null));
         switch (parent.getCommandName()) {
             case "backup" -> children.addAll(ScheduledBackupCommands.all(session));
+            case "store" -> children.add(new RewindCommand(session, Confirmation.onTerminal()));
             case "server" -> children.add(new MaintenanceCommands(session));
             default -> {}
         }

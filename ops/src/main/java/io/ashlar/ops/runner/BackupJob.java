@@ -125,6 +125,9 @@ final class BackupJob extends Task<JobRow, Command.EndJob> {
             if (complete()) {
                 attempt("pruning failed: ", () -> prune(store));
             }
+            if (saved > 0) {
+                attempt("the locks were not extended: ", store::extendLocks);
+            }
         }
     }
 

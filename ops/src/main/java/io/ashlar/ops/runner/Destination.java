@@ -45,6 +45,9 @@ interface Destination extends AutoCloseable {
      */
     void prune(BackupTask.Keep keep, Set<Long> schedules);
 
+    /** Extends the Object Lock retention of each volume that was saved through this object. */
+    void extendLocks();
+
     @Override
     void close();
 }

@@ -83,6 +83,11 @@ final class StoreDestination implements Destination {
     }
 
     @Override
+    public void extendLocks() {
+        backups.extendLocks(saved.stream().map(Backup::volume).toList());
+    }
+
+    @Override
     public void close() {
         backups.close();
     }

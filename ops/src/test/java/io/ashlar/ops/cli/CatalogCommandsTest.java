@@ -125,7 +125,7 @@ class CatalogCommandsTest {
             mount, unmount, machine list, machine tokens, machine adopt, cluster shutdown, cluster start,
             csi-share, host-key list, host-key show, backup serve, source list, source wait,
             snapshot diff, snapshot list, snapshot mark, snapshot schedules,
-            notify list, store kit, store list, store show, login, logout, support-bundle,
+            notify list, store kit, store list, store rewind, store show, login, logout, support-bundle,
             backup claims, backup delete, backup list, backup prune, backup release,
             backup schedules, backup tables, rewrite list, hold list, job list,
             bench, attach, detach, server list, status, explain, doctor, events, top, df, console,

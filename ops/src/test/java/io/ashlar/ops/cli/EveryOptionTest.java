@@ -62,7 +62,15 @@ class EveryOptionTest {
 
     /** Options that are required without being declared so, or whose default is a real path. */
     private static final Map<String, String> ALWAYS_GIVEN =
-            Map.of("config init", "--to", "csi", "--endpoint", "backup prune", "--keep");
+            Map.of(
+                    "config init",
+                    "--to",
+                    "csi",
+                    "--endpoint",
+                    "backup prune",
+                    "--keep",
+                    "store rewind",
+                    "--as-of");
 
     private static final Set<String> REPLACE_PARAMETERS = Set.of("--label", "--all");
 

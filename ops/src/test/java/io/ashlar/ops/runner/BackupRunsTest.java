@@ -113,6 +113,11 @@ class BackupRunsTest {
         }
 
         @Override
+        public void extendLocks() {
+            Optional.ofNullable(during.remove("locks")).ifPresent(Runnable::run);
+        }
+
+        @Override
         public void close() {
             call("close");
         }
@@ -200,6 +205,15 @@ class BackupRunsTest {
                 ((Answer.Jobs) catalog.ask(new Query.ListJobs(catalog.job().volumes())))
                         .backups()
                         .size());
+    }
+
+    @Test
+    void locksThatCannotBeExtendedAreReportedAlthoughTheBackupIsStored() throws Exception {
+        schedule(THREE, "data");
+        failAt("locks");
+        JobState state = completeRun();
+        assertEquals("the locks were not extended: the store is full", state.failure());
+        assertEquals(0, state.failures());
     }
 
     @Test

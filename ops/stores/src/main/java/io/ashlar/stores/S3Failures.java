@@ -173,8 +173,13 @@ record S3Failures(String bucket, String endpoint, String region) {
                             .formatted(endpoint, said, answered ? "" : "; " + CHECK_ENDPOINT),
                     true);
         }
-        if (operation == S3Operation.READ) {
-            if (code.equals("NoSuchKey")) {
+        // A request about the lock of a delete marker is answered with MethodNotAllowed.
+        if ((operation == S3Operation.READ_LOCK || operation == S3Operation.EXTEND_LOCK)
+                && (code.equals("NoSuchKey") || code.equals("MethodNotAllowed"))) {
+            return permanent(ErrorCode.NOT_FOUND, "the object does not exist");
+        }
+        if (operation == S3Operation.READ || operation == S3Operation.READ_VERSION) {
+            if (code.equals("NoSuchKey") || code.equals("NoSuchVersion")) {
                 return permanent(ErrorCode.NOT_FOUND, "the object does not exist");
             }
             if (status == 416) {

@@ -1,7 +1,10 @@
 package io.ashlar.stores;
 
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.ObjectStore;
+import io.ashlar.common.objects.Protection;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -10,9 +13,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -21,10 +26,12 @@ import software.amazon.awssdk.services.s3.model.DeleteObjectsRequest;
 import software.amazon.awssdk.services.s3.model.DeleteObjectsResponse;
 import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.utils.Md5Utils;
@@ -42,8 +49,10 @@ final class S3Store implements ObjectStore {
     private final Retries retries;
     private final String bucket;
     private final String prefix;
+    private final S3Locks locks;
 
     private volatile boolean deletesInBatches = true;
+    private volatile boolean lastWriteHadNoVersion;
 
     /**
      * Creates a store, which closes both clients when it is closed. {@code prefix} is empty or ends
@@ -55,32 +64,58 @@ final class S3Store implements ObjectStore {
         this.retries = retries;
         this.bucket = bucket;
         this.prefix = prefix;
+        this.locks = new S3Locks(client, retries, bucket, () -> lastWriteHadNoVersion);
     }
 
     @Override
     public byte[] read(String name) {
-        GetObjectRequest get = get(name).build();
-        return retries.run(
-                S3Operation.READ,
-                get.key(),
-                attempt -> S3Bodies.whole(client.getObject(get), attempt));
+        return readVersion(name, null);
     }
 
     @Override
     public byte[] read(String name, long offset, int length) {
+        return readVersion(name, null, offset, length);
+    }
+
+    /** Reads a version of an object; without an id, the current one. */
+    byte[] readVersion(String name, @Nullable String version) {
+        return get(request(name, version).build(), S3Bodies::whole);
+    }
+
+    byte[] readVersion(String name, @Nullable String version, long offset, int length) {
         if (length == 0) {
             return new byte[0]; // HTTP has no empty range
         }
-        GetObjectRequest get =
-                get(name).range("bytes=" + offset + "-" + (offset + length - 1)).build();
-        return retries.run(
-                S3Operation.READ,
-                get.key(),
-                attempt -> S3Bodies.range(client.getObject(get), offset, length, attempt));
+        return get(
+                request(name, version)
+                        .range("bytes=" + offset + "-" + (offset + length - 1))
+                        .build(),
+                (body, attempt) -> S3Bodies.range(body, offset, length, attempt));
     }
 
-    private GetObjectRequest.Builder get(String name) {
-        return GetObjectRequest.builder().bucket(bucket).key(prefix + name);
+    private GetObjectRequest.Builder request(String name, @Nullable String version) {
+        return GetObjectRequest.builder().bucket(bucket).key(prefix + name).versionId(version);
+    }
+
+    private byte[] get(
+            GetObjectRequest request,
+            BiFunction<ResponseInputStream<GetObjectResponse>, Attempt, byte[]> reader) {
+        return retries.run(
+                request.versionId() == null ? S3Operation.READ : S3Operation.READ_VERSION,
+                request.key(),
+                attempt -> {
+                    ResponseInputStream<GetObjectResponse> body = client.getObject(request);
+                    byte[] bytes = reader.apply(body, attempt);
+                    checkVersion(request.versionId(), body.response().versionId());
+                    return bytes;
+                });
+    }
+
+    static void checkVersion(@Nullable String wanted, @Nullable String used) {
+        if (wanted != null && used != null && !wanted.equals(used)) {
+            throw S3Bodies.wrongResponse(
+                    "the server used version %s instead of %s".formatted(used, wanted));
+        }
     }
 
     /**
@@ -95,10 +130,12 @@ final class S3Store implements ObjectStore {
                         .key(prefix + name)
                         .contentMD5(Md5Utils.md5AsBase64(bytes))
                         .build();
-        retries.run(
-                S3Operation.WRITE,
-                put.key(),
-                attempt -> client.putObject(put, body(bytes, attempt)));
+        PutObjectResponse response =
+                retries.run(
+                        S3Operation.WRITE,
+                        put.key(),
+                        attempt -> client.putObject(put, body(bytes, attempt)));
+        lastWriteHadNoVersion = response.versionId() == null;
     }
 
     private static RequestBody body(byte[] bytes, Attempt attempt) {
@@ -127,7 +164,7 @@ final class S3Store implements ObjectStore {
     }
 
     /** Other classes, such as GLACIER_IR, give immediate access. */
-    private static boolean isArchive(@Nullable String storageClass) {
+    static boolean isArchive(@Nullable String storageClass) {
         return "GLACIER".equals(storageClass) || "DEEP_ARCHIVE".equals(storageClass);
     }
 
@@ -209,7 +246,7 @@ final class S3Store implements ObjectStore {
         return page;
     }
 
-    private static void checkKey(@Nullable String key, String start) {
+    static void checkKey(@Nullable String key, String start) {
         if (key == null || !key.startsWith(start)) {
             throw S3Bodies.wrongResponse("the server listed a key outside the prefix: " + key);
         }
@@ -283,6 +320,28 @@ final class S3Store implements ObjectStore {
             deletesInBatches = false;
             return Set.of();
         }
+    }
+
+    @Override
+    public Protection protection() {
+        return locks.protection();
+    }
+
+    @Override
+    public Instant lock(String name, Instant until, Protection protection) {
+        return locks.extend(prefix + name, until, protection);
+    }
+
+    /** Without versioning, to undo a change would erase the object for good. */
+    @Override
+    public ObjectStore asOf(Instant time) {
+        if (!locks.isVersioned()) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "versioning is not enabled for bucket '%s', and --as-of needs it. If it was suspended, enable it again"
+                            .formatted(bucket));
+        }
+        return new S3View(this, new S3Versions(client, retries, bucket, prefix), time);
     }
 
     @Override

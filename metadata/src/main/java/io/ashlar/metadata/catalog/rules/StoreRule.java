@@ -47,13 +47,15 @@ public final class StoreRule {
                             .formatted(row.name()));
         }
         if (tables.table(Schema.SOURCES).rows().stream()
-                .anyMatch(source -> source.source().keyFile().equals(reference))) {
+                .anyMatch(source ->
+                        StoreReference.withoutTime(source.source().keyFile()).equals(reference))) {
             return Optional.of(
                     "an instant restore from store '%s' has not ended: see 'ashlar source list'"
                             .formatted(row.name()));
         }
         return tables.rewrites().rows().stream()
-                .filter(rewrite -> rewrite.source().keyFile().equals(reference))
+                .filter(rewrite ->
+                        StoreReference.withoutTime(rewrite.source().keyFile()).equals(reference))
                 .findAny()
                 .map(_ ->
                         "a restore from store '%s' has not ended: see 'ashlar rewrite list'"

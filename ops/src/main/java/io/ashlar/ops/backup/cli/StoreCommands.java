@@ -175,6 +175,7 @@ public final class StoreCommands {
                 StoreReport.of(
                         row,
                         store.bucket(),
+                        store.describeProtection(),
                         Optional.of(StoreLocation.absolute(kit)).filter(_ -> saveKit),
                         StoreVerifications.of(verifications.list(), row)));
     }
@@ -203,6 +204,7 @@ public final class StoreCommands {
                 StoreReport.of(
                         row,
                         stores.definition(name).bucket(),
+                        Optional.empty(),
                         Optional.empty(),
                         StoreVerifications.of(verifications.list(), row)));
     }

@@ -10,6 +10,7 @@ import io.ashlar.ops.backup.store.NamedStores;
 import io.ashlar.ops.backup.store.RecoveryKit;
 import io.ashlar.ops.cli.session.Session;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,6 +42,13 @@ final class StoreOptions {
             description = "Instead of --store: uses the store of this recovery kit.")
     private Optional<Path> kit = Optional.empty();
 
+    @Option(
+            names = "--as-of",
+            paramLabel = "TIME",
+            description =
+                    "Reads a versioned bucket as it was at a time, such as 2027-01-31T18:00:00Z.")
+    private Optional<Instant> asOf = Optional.empty();
+
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
@@ -49,13 +57,27 @@ final class StoreOptions {
     /** Returns the store. The cluster is asked at most once. */
     BackupStoreAccess access(Session session) {
         if (resolved == null) {
-            resolved = resolve(session);
+            if (asOf.filter(time -> time.isAfter(Instant.now()) || time.isBefore(Instant.EPOCH))
+                    .isPresent()) {
+                throw usage("--as-of needs a time in the past, and after 1970");
+            }
+            BackupStoreAccess current = resolve(session);
+            resolved = asOf.map(current::asOf).orElse(current);
         }
         return resolved;
     }
 
+    /** Returns the time of {@code --as-of}, for a command that needs one. */
+    Instant requiredTime() {
+        return asOf.orElseThrow(() -> usage("Missing required option: '--as-of=TIME'"));
+    }
+
     /** Returns the task of a schedule for the store. */
     BackupTask task(Session session, BackupTask.Keep keep) {
+        if (asOf.isPresent()) {
+            throw new StorageException(
+                    ErrorCode.INVALID, "a schedule cannot use --as-of, which only reads a store");
+        }
         if (kit.isPresent()) {
             return forRunners(session)
                     .map(registered -> registered.task(keep))
@@ -71,9 +93,15 @@ final class StoreOptions {
         return access(session).task(keep);
     }
 
-    /** Returns the store as a schedule names it; empty for a kit whose store is not registered. */
+    /**
+     * Returns the store as a schedule names it; empty for a kit whose store is not registered, and
+     * for a view of an earlier time, which is read-only.
+     */
     Optional<BackupStoreAccess> forRunners(Session session) {
         BackupStoreAccess access = access(session);
+        if (asOf.isPresent()) {
+            return Optional.empty();
+        }
         if (kit.isEmpty()) {
             return Optional.of(access);
         }

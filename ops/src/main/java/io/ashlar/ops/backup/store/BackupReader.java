@@ -26,6 +26,9 @@ record BackupReader(VolumeStore store) {
     /** The backup with this name, or the newest. */
     Backup find(Optional<String> name, Optional<ClusterId> own) {
         Roots roots = Roots.read(store);
+        if (name.map(wanted -> !roots.contains(wanted)).orElse(roots.listed().isEmpty())) {
+            store.suggestRewind();
+        }
         return name.map(wanted -> named(roots, VolumeStore.checked(wanted)))
                 .orElseGet(() -> history(roots, own).getLast().backup());
     }

@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.ops.cluster.ClusterAccess;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -59,20 +60,29 @@ public record BackupStoreAccess(String location, String keySource) {
                 StoreReference.toKit(StoreLocation.absolute(kit)));
     }
 
+    /** Returns a read-only view of this store as it was at a time. Its bucket must be versioned. */
+    public BackupStoreAccess asOf(Instant time) {
+        return new BackupStoreAccess(location, StoreReference.asOf(time, recordedKeySource()));
+    }
+
     private Optional<Path> keyFile() {
-        return Optional.of(keySource)
+        return Optional.of(StoreReference.withoutTime(keySource))
                 .filter(text -> !text.isEmpty() && !StoreReference.isReference(text))
                 .map(Path::of);
     }
 
     /** Returns the key's source in a form that does not depend on the working directory. */
     public String recordedKeySource() {
-        return keyFile().map(StoreLocation::absolute).orElse(keySource);
+        return keyFile()
+                .filter(_ -> StoreReference.time(keySource).isEmpty())
+                .map(StoreLocation::absolute)
+                .orElse(keySource);
     }
 
     /** Returns the task of a schedule for this store. */
     public BackupTask task(BackupTask.Keep keep) {
-        return new BackupTask(StoreLocation.of(location), recordedKeySource(), keep);
+        return new BackupTask(
+                StoreLocation.of(location), StoreReference.withoutTime(recordedKeySource()), keep);
     }
 
     /** Opens the store, runs {@code work} and closes the store. */
@@ -95,15 +105,25 @@ public record BackupStoreAccess(String location, String keySource) {
     }
 
     private Backups open(ClusterAccess cluster, Optional<BackupKey> key, boolean uncached) {
-        return StoreReference.name(keySource)
-                .map(name ->
-                        requireMarker(
-                                name, open(new NamedStores(cluster).definition(name), uncached)))
-                .or(() ->
-                        StoreReference.kit(keySource)
-                                .map(kit -> open(RecoveryKit.read(Path.of(kit)), uncached)))
-                .orElseGet(() -> Backups.open(location, key, Optional.empty(), uncached))
-                .withOptions(StoreReference.options(location, keySource));
+        Optional<String> name = StoreReference.name(keySource);
+        Backups current =
+                name.map(registered ->
+                                open(new NamedStores(cluster).definition(registered), uncached))
+                        .or(() ->
+                                StoreReference.kit(keySource)
+                                        .map(kit -> open(RecoveryKit.read(Path.of(kit)), uncached)))
+                        .orElseGet(() -> Backups.open(location, key, Optional.empty(), uncached))
+                        .withOptions(StoreReference.options(location, keySource));
+        try {
+            Backups backups = StoreReference.time(keySource).map(current::asOf).orElse(current);
+            if (name.isPresent() && !backups.marker().exists()) {
+                throw NamedStores.unmarked(name.get(), location);
+            }
+            return backups;
+        } catch (RuntimeException e) {
+            current.close();
+            throw e;
+        }
     }
 
     private Backups open(StoreDefinition store, boolean uncached) {
@@ -113,17 +133,5 @@ public record BackupStoreAccess(String location, String keySource) {
                     "store '%s' is no longer at %s".formatted(store.name(), location));
         }
         return Backups.open(store, uncached);
-    }
-
-    private Backups requireMarker(String name, Backups backups) {
-        try {
-            if (!backups.marker().exists()) {
-                throw NamedStores.unmarked(name, location);
-            }
-            return backups;
-        } catch (RuntimeException e) {
-            backups.close();
-            throw e;
-        }
     }
 }

@@ -8,6 +8,7 @@ import io.ashlar.common.objects.BucketSettings;
 import io.ashlar.common.objects.Compression;
 import io.ashlar.common.objects.ObjectStore;
 import io.ashlar.common.objects.ObjectStores;
+import io.ashlar.common.objects.Protection;
 import io.ashlar.common.value.Copy;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.BackupTask;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -206,7 +208,7 @@ public final class Backups implements AutoCloseable {
      */
     public void check() {
         if (!marker().exists()) {
-            stores(Optional.empty()).forEach(StoreChecks::requireKey);
+            directories().map(this::store).forEach(StoreChecks::requireKey);
             marker().requireNoOther();
         }
         StoreChecks.probe(objects);
@@ -227,7 +229,39 @@ public final class Backups implements AutoCloseable {
 
     /** Lists the volumes that have a directory in the store. */
     public List<String> volumes() {
-        return objects.directories().stream().filter(ObjectNames::isValid).toList();
+        List<String> volumes = directories().toList();
+        if (volumes.isEmpty()) {
+            Rewind.suggest(objects, environment);
+        }
+        return volumes;
+    }
+
+    private Stream<String> directories() {
+        return objects.directories().stream().filter(ObjectNames::isValid);
+    }
+
+    /** Returns a read-only view of a versioned store as it was at a time. */
+    Backups asOf(Instant time) {
+        return new Backups(objects.asOf(time), key, compression, environment);
+    }
+
+    /** Finds what must change to make the store what this view of an earlier time shows. */
+    public Rewind planRewind() {
+        return new Rewind(objects);
+    }
+
+    /**
+     * If the store has Object Lock with a default retention, locks everything that the backups of
+     * these volumes need for that period from now. Call it after each backup.
+     */
+    public Protection extendLocks(Collection<String> volumes) {
+        Protection protection = ObjectLocks.extend(objects, key, environment, volumes);
+        if (!volumes.isEmpty()
+                && (protection.kind() == Protection.Kind.UNKNOWN
+                        || protection.kind() == Protection.Kind.NO_RETENTION)) {
+            environment.warnings().accept("the store's protection is " + protection.description());
+        }
+        return protection;
     }
 
     private VolumeStore storeToChange(String volume) {

@@ -1,6 +1,8 @@
 package io.ashlar.ops.backup.store;
 
 import io.ashlar.common.objects.ObjectStore;
+import io.ashlar.common.objects.Protection;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -67,6 +69,26 @@ final class InterceptedStore implements ObjectStore {
     @Override
     public void deleteAll(List<String> names) {
         change(() -> store.deleteAll(names));
+    }
+
+    @Override
+    public Protection protection() {
+        return interceptor.read(store::protection);
+    }
+
+    @Override
+    public Instant lock(String name, Instant until, Protection protection) {
+        return interceptor.change(() -> store.lock(name, until, protection));
+    }
+
+    @Override
+    public ObjectStore asOf(Instant time) {
+        return new InterceptedStore(interceptor, () -> store.asOf(time));
+    }
+
+    @Override
+    public List<Change> laterChanges() {
+        return interceptor.read(store::laterChanges);
     }
 
     private void change(Runnable request) {

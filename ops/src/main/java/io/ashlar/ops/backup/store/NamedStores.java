@@ -112,10 +112,14 @@ public record NamedStores(ClusterAccess cluster) {
 
     /** Returns the error for a location that lacks the marker of its store. */
     public static StorageException unmarked(String name, String location) {
+        String advice =
+                location.contains("://")
+                        ? "If the objects of a versioned bucket were deleted, recover them with 'ashlar store rewind --as-of TIME'."
+                        : "A directory must be the same shared file system on all machines: is it mounted?";
         return new StorageException(
                 ErrorCode.INVALID,
-                "%s lacks the marker of store '%s'. A directory must be the same shared file system on all machines: is it mounted? If the store was emptied or replaced, run 'ashlar store set %s --mark'"
-                        .formatted(location, name, name));
+                "%s lacks the marker of store '%s'. %s If the store was emptied or replaced, run 'ashlar store set %s --mark'"
+                        .formatted(location, name, advice, name));
     }
 
     private static StorageException unknown(String name) {

@@ -46,6 +46,11 @@ public final class RecoveryKit {
 # of the new cluster. The old master key is not needed.
 # The new cluster takes over these backups and their schedules. For a rehearsal, add --trial.
 #
+# If someone has deleted or overwritten the objects in a versioned bucket, first find a
+# time before that, such as 2027-01-31T18:00:00Z, and return the store to it:
+#     ashlar backup verify --kit KIT --as-of TIME
+#     ashlar store rewind --kit KIT --as-of TIME
+#
 # To get a raw image of a volume, without any cluster:
 #     ashlar backup list --kit KIT
 #     ashlar backup restore VOLUME --to-file VOLUME.img --kit KIT

@@ -79,6 +79,9 @@ record Roots(
             reading.finish();
         }
         boolean labelled = label.equals(Optional.of(StoreLabel.expected(store)));
+        if (readable.size() < listed.size() || (label.isPresent() && !labelled)) {
+            store.suggestRewind();
+        }
         if (!labelled && readable.isEmpty()) {
             if (label.isPresent()) {
                 throw label.get().mismatch(store);

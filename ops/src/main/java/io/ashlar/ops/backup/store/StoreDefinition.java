@@ -2,7 +2,9 @@ package io.ashlar.ops.backup.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.BucketSettings;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -22,6 +24,21 @@ public record StoreDefinition(String name, String location, String key, BucketSe
 
     public StoreDefinition with(BucketSettings other) {
         return new StoreDefinition(name, location, key, other);
+    }
+
+    /**
+     * Asks a bucket how it protects the backups, and tests that its locks can be extended; empty
+     * for a directory.
+     */
+    public Optional<String> describeProtection() {
+        if (isDirectory()) {
+            return Optional.empty();
+        }
+        try (Backups backups = Backups.open(this, /* uncached= */ true)) {
+            return Optional.of(backups.extendLocks(List.of()).description());
+        } catch (StorageException e) {
+            return Optional.of("incomplete: " + e.getMessage());
+        }
     }
 
     Optional<BackupKey> backupKey() {

@@ -36,6 +36,7 @@ record StoreLabel(int format, String keyCheck) {
         }
         int format = label.path("format").asInt(0);
         if (format > Backup.FORMAT) {
+            store.suggestRewind();
             throw new StorageException(
                     ErrorCode.WRONG_VERSION,
                     "the backups of '"

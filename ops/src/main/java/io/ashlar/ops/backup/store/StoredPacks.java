@@ -64,6 +64,7 @@ final class StoredPacks {
         if (store.unreadablePacks().isEmpty()) {
             return;
         }
+        store.suggestRewind();
         try {
             StoredPacks packs = list(store);
             for (String pack : packs.unreadable) {

@@ -80,6 +80,11 @@ final class VolumeStore {
         environment.warnings().accept(warning);
     }
 
+    /** Says how to recover lost or damaged objects, if the store keeps earlier versions. */
+    void suggestRewind() {
+        Rewind.suggest(objects, environment);
+    }
+
     <T> Ahead<T> ahead(int maxTasks, Consumer<T> use) {
         return ahead(maxTasks, Long.MAX_VALUE, use);
     }

@@ -120,6 +120,17 @@ class StoreCliTest extends CommandRunner {
     }
 
     @Test
+    void earlierVersionsNeedAPastTimeAndAVersionedBucket() {
+        succeeds(add);
+        String past = " --as-of 2026-01-31T18:00:00Z";
+        fails("keeps no earlier versions", "backup list" + past);
+        fails("keeps no earlier versions", "store rewind --kit " + kit + past);
+        fails("only reads a store", "backup schedule data --every 1d" + past);
+        fails(2, "--as-of=TIME", "store rewind");
+        fails(2, "in the past", "store rewind --as-of 2999-01-31T18:00:00Z");
+    }
+
+    @Test
     void theKitWorksWithoutAClusterAndInANewOne() throws IOException {
         succeeds(add);
         backUp(RecoveryKit.read(kit).key());
