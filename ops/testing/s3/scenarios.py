@@ -10,6 +10,7 @@ from ..harness.processes import Process, check
 from .bucket import ACCESS_KEY, NAME, REGION, SECRET_KEY, Bucket
 from .cluster import FIRST_READ_MIB, MIB, Cluster
 from .proxy import Fault, Proxy
+from .ransomware import LockedStore
 from .servers import Garage, Minio
 
 LARGE_MIB = 100  # three full packs and a part of one
@@ -217,6 +218,56 @@ def named_store(setup: Setup) -> None:
     check("skipped named" in ashlar("backup", "restore-all").succeeds(), "it restores twice")
 
 
+def locked_bucket(setup: Setup) -> None:
+    """With the cluster's credentials, nobody can destroy its backups."""
+    store = LockedStore(setup.cluster, setup.minio.bucket.port, "locked")
+    store.check_locks(9)
+    store.destroy()
+    store.lose_the_cluster()
+    store.run("backup", "restore", "locked", "--mirrors", 1).fails("ashlar store rewind")
+    store.run("backup", "restore", "locked", "--mirrors", 1, "--as-of", store.time).succeeds()
+    store.check_content("locked")
+
+
+def rewound_bucket(setup: Setup) -> None:
+    """After an attack that includes a valid backup of encrypted data, the store works again."""
+    cluster, name = setup.cluster, "rewound"
+    store = LockedStore(cluster, setup.minio.bucket.port, name)
+    as_of = ("--as-of", store.time)
+    cluster.overwrite(name, 2)
+    store.run("backup", "create", name).succeeds()
+    store.destroy()
+    store.lose_the_cluster()
+    store.run("backup", "verify").fails("ashlar store rewind")
+    store.run("backup", "verify", *as_of).succeeds()
+    store.run("backup", "restore-all", *as_of).succeeds()
+    store.check_content(name)
+    cluster.ashlar("volume", "delete", name, "--purge", "--yes").succeeds()
+
+    ready = cluster.scratch / "rewound.ready"
+    with cluster.ashlar("runner", "--name", "r3", "--ready-file", ready) as runner:
+        runner.runs_until("it is registered", ready.exists)
+        store.run("backup", "restore", name, "--instant", "--to", "instant", *as_of).succeeds()
+        store.check_content("instant")
+        cluster.ashlar("volume", "delete", "instant", "--purge", "--yes").succeeds()
+
+    store.run("store", "rewind", "--as-of", "2020-01-01T00:00:00Z").fails("nothing was changed")
+    store.run("store", "rewind", *as_of).succeeds()
+    check(" 0 objects" in store.run("store", "rewind", *as_of).succeeds(), "it copies twice")
+    store.run("store", "add").succeeds()
+    store.run("backup", "restore-all").succeeds()
+    store.check_content(name)
+    for _ in range(2):
+        cluster.overwrite(name, 2)
+        store.run("backup", "create", name).succeeds()
+    before = store.bucket.keys("")
+    store.run("backup", "prune", name, "--keep", 1).succeeds()
+    check(any("-data-" in key for key in set(before) - set(store.bucket.keys(""))),
+          "pruning has deleted no data")
+    store.run("backup", "verify").succeeds()
+    store.lose_the_cluster()
+
+
 def first_read(setup: Setup) -> None:
     """Ten times the data does not delay an instant restore's first read."""
     cluster, ready = setup.cluster, setup.cluster.scratch / "first-read.ready"
@@ -254,4 +305,5 @@ SCENARIOS: dict[str, Callable[[Setup], None]] = {
     scenario.__name__.replace("_", "-"): scenario
     for scenario in (slow_downs_and_lost_replies, outage_during_a_backup,
                      missing_and_truncated_pack, resume_after_a_kill,
-                     prune_and_create_together, wrong_settings, named_store, first_read)}
+                     prune_and_create_together, wrong_settings, named_store, locked_bucket,
+                     rewound_bucket, first_read)}

@@ -23,13 +23,8 @@ class Minio:
              "MINIO_UPDATE": "off", "MINIO_BROWSER": "off"})
 
     def create_bucket(self) -> None:
-        locked = {"x-amz-bucket-object-lock-enabled": "true"}
-        self.process.runs_until(
-            "the bucket exists", lambda: self.bucket.attempt("PUT", headers=locked)[0] == 200)
-        self.bucket.request("PUT", query="object-lock=", body=(
-            b"<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule>"
-            b"<DefaultRetention><Mode>COMPLIANCE</Mode><Days>1</Days></DefaultRetention>"
-            b"</Rule></ObjectLockConfiguration>"))
+        self.process.runs_until("the bucket exists", self.bucket.create_with_lock)
+        self.bucket.set_default_retention(1)
 
 
 class Garage:

@@ -24,11 +24,14 @@ class BackupS3IT {
                     "prune-and-create-together",
                     "wrong-settings",
                     "named-store",
+                    "locked-bucket",
+                    "rewound-bucket",
                     "first-read");
 
     private static final List<String> SCENARIOS =
             TestForm.choose(
-                    List.of("slow-downs-and-lost-replies", "resume-after-a-kill"), FULL_FORM);
+                    List.of("slow-downs-and-lost-replies", "resume-after-a-kill", "locked-bucket"),
+                    FULL_FORM);
 
     @Test
     void backupsSurviveTheFaultsOfRealServers() {
