@@ -3,11 +3,13 @@
 import datetime
 import itertools
 import random
+import zlib
 
 from ..harness.processes import Process, check
 from .bucket import ACCESS_KEY, REGION, SECRET_KEY, Bucket
 from .cluster import Cluster
 
+CREDENTIALS = {"AWS_ACCESS_KEY_ID": ACCESS_KEY, "AWS_SECRET_ACCESS_KEY": SECRET_KEY}
 NEEDED = ("/packs/", "/backups/", "/store.json", "/_store-")
 SHORT_LOCK = (b"<Retention><Mode>GOVERNANCE</Mode>"
               b"<RetainUntilDate>%s</RetainUntilDate></Retention>")
@@ -25,7 +27,7 @@ class LockedStore:
         added = cluster.ashlar(
             "store", "add", name, f"s3://{name}/nightly", "--save-kit", self.kit,
             "--region", REGION, "--endpoint", f"http://127.0.0.1:{port}",
-            env={"AWS_ACCESS_KEY_ID": ACCESS_KEY, "AWS_SECRET_ACCESS_KEY": SECRET_KEY}).succeeds()
+            env=CREDENTIALS).succeeds()
         check("COMPLIANCE mode, for 1 day" in added, f"the protection is not shown: {added}")
         self.run("backup", "create", name).succeeds()
 
@@ -72,6 +74,16 @@ class LockedStore:
                 bucket.request("PUT", key, body=random.Random(key).randbytes(len(contents[key])))
             if how in (0, 3):
                 bucket.request("DELETE", key)
+
+    def run_with_revoked_kit(self, *words: object, env: dict[str, str]) -> Process:
+        """Uses a valid kit whose secret key the server refuses."""
+        fields = "".join(line for line in self.kit.read_text().splitlines(keepends=True)
+                         if line.strip() and not line.startswith(("#", "checksum")))
+        fields = fields.replace(SECRET_KEY, "revoked")
+        revoked = self.kit.with_suffix(".revoked")
+        revoked.write_text(f"{fields}checksum: {zlib.crc32(fields.encode()):08x}\n")
+        revoked.chmod(0o600)
+        return self._cluster.ashlar(*words, "--kit", revoked, env=env)
 
     def lose_the_cluster(self) -> None:
         self._cluster.ashlar("volume", "delete", self._name, "--purge", "--yes").succeeds()

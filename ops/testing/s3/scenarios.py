@@ -10,7 +10,7 @@ from ..harness.processes import Process, check
 from .bucket import ACCESS_KEY, NAME, REGION, SECRET_KEY, Bucket
 from .cluster import FIRST_READ_MIB, MIB, Cluster
 from .proxy import Fault, Proxy
-from .ransomware import LockedStore
+from .ransomware import CREDENTIALS, LockedStore
 from .servers import Garage, Minio
 
 LARGE_MIB = 100  # three full packs and a part of one
@@ -239,7 +239,8 @@ def rewound_bucket(setup: Setup) -> None:
     store.destroy()
     store.lose_the_cluster()
     store.run("backup", "verify").fails("ashlar store rewind")
-    store.run("backup", "verify", *as_of).succeeds()
+    store.run_with_revoked_kit("backup", "verify", *as_of, env={}).fails("in the environment")
+    store.run_with_revoked_kit("backup", "verify", *as_of, env=CREDENTIALS).succeeds()
     store.run("backup", "restore-all", *as_of).succeeds()
     store.check_content(name)
     cluster.ashlar("volume", "delete", name, "--purge", "--yes").succeeds()
@@ -252,7 +253,7 @@ def rewound_bucket(setup: Setup) -> None:
         cluster.ashlar("volume", "delete", "instant", "--purge", "--yes").succeeds()
 
     store.run("store", "rewind", "--as-of", "2020-01-01T00:00:00Z").fails("nothing was changed")
-    store.run("store", "rewind", *as_of).succeeds()
+    store.run_with_revoked_kit("store", "rewind", *as_of, env=CREDENTIALS).succeeds()
     check(" 0 objects" in store.run("store", "rewind", *as_of).succeeds(), "it copies twice")
     store.run("store", "add").succeeds()
     store.run("backup", "restore-all").succeeds()

@@ -18,6 +18,10 @@ public record BucketSettings(
         String secretKey) {
     public static final BucketSettings NONE = new BucketSettings("", "", "", false, "", "");
 
+    public BucketSettings withoutCredentials() {
+        return new BucketSettings(endpoint, region, ca, virtualHosted, "", "");
+    }
+
     @Override
     public String toString() {
         return "bucket settings for '" + endpoint + "'";

@@ -2,6 +2,7 @@ package io.ashlar.ops.backup.store;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.objects.StoreRefusal;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.StoreReference;
@@ -105,19 +106,50 @@ public record BackupStoreAccess(String location, String keySource) {
     }
 
     private Backups open(ClusterAccess cluster, Optional<BackupKey> key, boolean uncached) {
-        Optional<String> name = StoreReference.name(keySource);
-        Backups current =
-                name.map(registered ->
-                                open(new NamedStores(cluster).definition(registered), uncached))
-                        .or(() ->
-                                StoreReference.kit(keySource)
-                                        .map(kit -> open(RecoveryKit.read(Path.of(kit)), uncached)))
-                        .orElseGet(() -> Backups.open(location, key, Optional.empty(), uncached))
-                        .withOptions(StoreReference.options(location, keySource));
+        return StoreReference.name(keySource)
+                .map(name -> new NamedStores(cluster).definition(name))
+                .or(() -> StoreReference.kit(keySource).map(kit -> RecoveryKit.read(Path.of(kit))))
+                .map(store -> openWithAnyCredentials(store, uncached))
+                .orElseGet(() -> prepare(Backups.open(location, key, Optional.empty(), uncached)));
+    }
+
+    /**
+     * After an attack, the recorded credentials are revoked, or may not read earlier versions. A
+     * view then uses those of this process.
+     */
+    private Backups openWithAnyCredentials(StoreDefinition store, boolean uncached) {
         try {
-            Backups backups = StoreReference.time(keySource).map(current::asOf).orElse(current);
-            if (name.isPresent() && !backups.marker().exists()) {
-                throw NamedStores.unmarked(name.get(), location);
+            return prepare(open(store, uncached));
+        } catch (StorageException refusal) {
+            if (StoreReference.time(keySource).isEmpty()
+                    || store.bucket().accessKey().isEmpty()
+                    || !StoreRefusal.caused(refusal)) {
+                throw refusal;
+            }
+            try {
+                return prepare(open(store.with(store.bucket().withoutCredentials()), uncached));
+            } catch (StorageException e) {
+                throw new StorageException(
+                        e.code(),
+                        "%s. --as-of then tried the credentials in the environment: %s"
+                                .formatted(refusal.getMessage(), e.getMessage()),
+                        e);
+            }
+        }
+    }
+
+    /** Applies the time, if there is one, and checks the marker of a registered store. */
+    private Backups prepare(Backups opened) {
+        Optional<String> name = StoreReference.name(keySource);
+        Optional<Instant> time = StoreReference.time(keySource);
+        Backups current = opened.withOptions(StoreReference.options(location, keySource));
+        try {
+            Backups backups = time.map(current::asOf).orElse(current);
+            if (name.isPresent() || time.isPresent()) {
+                boolean marked = backups.marker().exists(); // also tests a view's permissions
+                if (!marked && name.isPresent()) {
+                    throw NamedStores.unmarked(name.get(), location);
+                }
             }
             return backups;
         } catch (RuntimeException e) {

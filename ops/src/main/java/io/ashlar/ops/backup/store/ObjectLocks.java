@@ -110,8 +110,8 @@ final class ObjectLocks {
     /** The second request shows whether the store really applies locks. */
     private void recordCompletion(Entry newest) {
         Instant end = completionTime(newest);
-        if (lock(newest, end).filter(end::isAfter).isPresent()
-                && lock(newest, end).filter(end::isAfter).isPresent()) {
+        boolean extended = lock(newest, end).filter(end::isAfter).isPresent();
+        if (extended && lock(newest, end).filter(end::isAfter).isPresent()) {
             throw new StorageException(
                     ErrorCode.IO,
                     "the store has accepted a longer lock for %s, but has not applied it"

@@ -50,6 +50,7 @@ public final class RecoveryKit {
 # time before that, such as 2027-01-31T18:00:00Z, and return the store to it:
 #     ashlar backup verify --kit KIT --as-of TIME
 #     ashlar store rewind --kit KIT --as-of TIME
+# If the credentials below were revoked, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
 #
 # To get a raw image of a volume, without any cluster:
 #     ashlar backup list --kit KIT
