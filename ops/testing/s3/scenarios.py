@@ -241,7 +241,7 @@ def rewound_bucket(setup: Setup) -> None:
     store.run("backup", "verify").fails("ashlar store rewind")
     store.run_with_revoked_kit("backup", "verify", *as_of, env={}).fails("in the environment")
     store.run_with_revoked_kit("backup", "verify", *as_of, env=CREDENTIALS).succeeds()
-    store.run("backup", "restore-all", *as_of).succeeds()
+    store.run("backup", "restore-all", "--prefix", name, *as_of).succeeds()
     store.check_content(name)
     cluster.ashlar("volume", "delete", name, "--purge", "--yes").succeeds()
 
@@ -256,7 +256,7 @@ def rewound_bucket(setup: Setup) -> None:
     store.run_with_revoked_kit("store", "rewind", *as_of, env=CREDENTIALS).succeeds()
     check(" 0 objects" in store.run("store", "rewind", *as_of).succeeds(), "it copies twice")
     store.run("store", "add").succeeds()
-    store.run("backup", "restore-all").succeeds()
+    store.run("backup", "restore-all", "--prefix", name).succeeds()
     store.check_content(name)
     for _ in range(2):
         cluster.overwrite(name, 2)
