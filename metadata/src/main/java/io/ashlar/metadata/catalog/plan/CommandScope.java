@@ -66,8 +66,8 @@ record CommandScope(Role role, List<String> names, String text) {
     static CommandScope of(TablesView tables, Command command) {
         return switch (command) {
             case Command.CreateVolume c -> volumes(List.of(c.name()), "%s was created");
-            // The result of a job that has verified a backup. The API does not relay it.
-            case Command.ChangeVerification _ -> volumes(List.of(), "");
+            // The result of a job that has verified a backup. The row covers all tenants.
+            case Command.ChangeVerification _ -> admin("");
             case Command.RemoveSource _ -> volumes(List.of(), "");
             case Command.CloneSnapshot c ->
                     volumes(List.of(c.name(), c.volume()), "a clone was created");
