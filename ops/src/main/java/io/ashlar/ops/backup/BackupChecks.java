@@ -4,6 +4,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.model.StoreReference;
 import io.ashlar.metadata.model.VerificationRow;
 import io.ashlar.metadata.model.VerificationRow.Damage;
 import io.ashlar.ops.backup.store.Backup;
@@ -110,6 +111,9 @@ public record BackupChecks(MetadataClient metadata, BackupStoreAccess store, Bac
     /** Updates the cluster's record of one volume, or of the whole store. */
     private void record(
             Optional<String> volume, List<BackupCheckReport.Checked> checked, long startNanos) {
+        if (StoreReference.time(store.keySource()).isPresent()) {
+            return; // earlier versions say nothing about the current ones
+        }
         Map<String, Map<String, String>> causes = new TreeMap<>();
         checked.stream()
                 .filter(backup -> !backup.damage().isEmpty())

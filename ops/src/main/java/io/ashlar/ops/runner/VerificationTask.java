@@ -159,7 +159,7 @@ final class VerificationTask extends Task<VerificationRow, String> {
         try {
             next = scan.read(firstPart, endOfStep());
         } catch (StorageException e) {
-            if (e.code() != ErrorCode.CORRUPT) { // no root can be read, which is recorded below
+            if (!VolumeScan.hidesAllBackups(e)) { // otherwise it is recorded below
                 throw e;
             }
         }
@@ -227,9 +227,10 @@ final class VerificationTask extends Task<VerificationRow, String> {
         return Optional.empty();
     }
 
+    /** All backups in a registered store have its key. */
     private boolean isOurs(String volume, VolumeScan scan) {
         try {
-            return unlessForeign(volume, scan::isReadable).orElse(false);
+            return !row.store().isEmpty() || unlessForeign(volume, scan::isReadable).orElse(false);
         } catch (StorageException e) {
             if (e.code() != ErrorCode.CORRUPT) {
                 throw e;

@@ -14,7 +14,9 @@ import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.Delivery;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.StoreReference;
 import io.ashlar.metadata.model.VerificationRow;
+import io.ashlar.ops.backup.BackupChecks;
 import io.ashlar.ops.backup.StoreVerifications;
 import io.ashlar.ops.backup.store.BackupKey;
 import io.ashlar.ops.backup.store.BackupStoreAccess;
@@ -35,6 +37,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -225,6 +228,30 @@ class VerificationsTest extends CommandRunner {
         assertEquals(List.of(), problems(ProblemKind.BACKUP_DAMAGED));
         assertFalse(succeeds("store list").contains("never"));
         new CommandRunner().ashlar("backup verify --kit " + directory.resolve("kit"));
+    }
+
+    @Test
+    void aVerificationOfEarlierVersionsIsNotRecorded() throws IOException {
+        rot(store.resolve("db"));
+        String earlier = StoreReference.asOf(Instant.EPOCH, StoreReference.toStore("main"));
+
+        try (Backups backups = open()) {
+            new BackupChecks(cluster, new BackupStoreAccess(store.toString(), earlier), backups)
+                    .verify(Optional.empty());
+        }
+
+        assertEquals(List.of(), problems(ProblemKind.BACKUP_DAMAGED));
+        succeeds("store list", "never");
+    }
+
+    @Test
+    void aVolumeThatCannotBeOpenedInARegisteredStoreIsDamaged() throws IOException {
+        Path label = store.resolve("db/store.json");
+        Files.writeString(label, Files.readString(label).replaceFirst("(\"format\" *: *)1", "$13"));
+
+        new TestRunner(1).workAfter(Duration.ofDays(1));
+
+        assertContains(theProblem(ProblemKind.BACKUP_DAMAGED), "db@monday");
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -45,6 +46,12 @@ public final class VolumeScan {
             }
             throw e;
         }
+    }
+
+    /** Whether a failure means that no backup of the volume can be opened with this key. */
+    public static boolean hidesAllBackups(StorageException e) {
+        return Set.of(ErrorCode.CORRUPT, ErrorCode.INVALID, ErrorCode.WRONG_VERSION)
+                .contains(e.code());
     }
 
     /** The size of all packs. It needs no key. */
@@ -95,7 +102,7 @@ public final class VolumeScan {
         try {
             findDamage(earlier.map(Damage::packs).orElse(List.of()), causes);
         } catch (StorageException e) {
-            if (e.code() != ErrorCode.CORRUPT) {
+            if (!hidesAllBackups(e)) {
                 throw e;
             }
             Roots.names(store).forEach(name -> causes.put(name, String.valueOf(e.getMessage())));
