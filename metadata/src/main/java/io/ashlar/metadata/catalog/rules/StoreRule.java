@@ -2,7 +2,9 @@ package io.ashlar.metadata.catalog.rules;
 
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.StoreReference;
 import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.metadata.model.VerificationRow;
@@ -47,19 +49,25 @@ public final class StoreRule {
                             .formatted(row.name()));
         }
         if (tables.table(Schema.SOURCES).rows().stream()
-                .anyMatch(source ->
-                        StoreReference.withoutTime(source.source().keyFile()).equals(reference))) {
+                .anyMatch(source -> reads(tables, source.source(), reference))) {
             return Optional.of(
                     "an instant restore from store '%s' has not ended: see 'ashlar source list'"
                             .formatted(row.name()));
         }
         return tables.rewrites().rows().stream()
-                .filter(rewrite ->
-                        StoreReference.withoutTime(rewrite.source().keyFile()).equals(reference))
+                .filter(rewrite -> reads(tables, rewrite.source(), reference))
                 .findAny()
                 .map(_ ->
                         "a restore from store '%s' has not ended: see 'ashlar rewrite list'"
                                 .formatted(row.name()));
+    }
+
+    /** All peers must decide alike, and those of 0.3.0 do not recognize a reference with a time. */
+    private static boolean reads(TablesView tables, RewriteSource source, String reference) {
+        return reference.equals(
+                tables.version().isAtLeast(ClusterVersion.V0_4_0)
+                        ? StoreReference.withoutTime(source.keyFile())
+                        : source.keyFile());
     }
 
     /** Returns why this cannot be the next row of a store's verification. */
