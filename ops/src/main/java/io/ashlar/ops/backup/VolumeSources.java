@@ -168,7 +168,10 @@ public record VolumeSources(ClusterAccess cluster) {
     public Optional<String> cleanUp(SourceRow row) {
         InstantRestore.copyEnded(cluster, row);
         List<String> warnings = new ArrayList<>();
-        RestoreHolds.release(cluster, row.id(), row.source(), warnings::add);
+        // A repeated restore of a cluster holds the backup under the same id.
+        if (!RestoreHolds.mayBeRecorded(cluster, row.id())) {
+            RestoreHolds.release(cluster, row.id(), row.source(), warnings::add);
+        }
         if (warnings.isEmpty()) {
             cluster.submit(new Command.RemoveSource(row.volume()), Answer.Done.class);
         }

@@ -58,7 +58,7 @@ public final class RestoreHolds {
      * Whether a rewrite is recorded, also with a volume that can be undeleted, or the metadata
      * group does not answer.
      */
-    static boolean mayBeRecorded(MetadataClient metadata, UUID id) {
+    public static boolean mayBeRecorded(MetadataClient metadata, UUID id) {
         Query query = new Query.ListRewrites(Optional.empty(), Optional.of(id));
         try {
             return metadata.ask(query, Answer.Rewrites.class).rows().stream()

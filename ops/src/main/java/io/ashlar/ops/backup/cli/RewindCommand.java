@@ -53,7 +53,7 @@ public final class RewindCommand implements Runnable {
         }
         Rewind rewind = view.planRewind();
         String question =
-                "Return the store to its %s backups of %s, and remove %s later ones?"
+                "Return the store to its %s backups of %s, and remove %s later ones, even if a restore reads them?"
                         .formatted(backups, time, rewind.laterBackups().size());
         if (!yes && !confirmation.confirm(question)) {
             throw new StorageException(

@@ -18,9 +18,12 @@ public final class Rewind {
     private static final Pattern ROOT = Pattern.compile("([^/_][^/]*)/backups/([^/]+)");
     private static final Pattern DAMAGE_MARKER = Pattern.compile("[^/]+/damaged/[^/]+");
 
-    /** The objects of running commands. They would block others if they were brought back. */
+    /**
+     * The objects of running commands. They would block others if they were brought back. Holds
+     * stay as they are, because a restore that began after that time still needs its backup.
+     */
     private static final Pattern SHORT_LIVED =
-            Pattern.compile("[^/]+/(lock|(lock-|hold-|deleting-|checkpoints/|pending/)[^/]+)");
+            Pattern.compile("[^/]+/(lock|(lock-|deleting-|checkpoints/|pending/)[^/]+)");
 
     private final ObjectStore view;
     private final List<Change> changes;

@@ -73,7 +73,7 @@ class RewindTest {
     }
 
     @Test
-    void bringsBackTheBackupsButNoLockOrHoldAndLeavesForeignObjects() {
+    void bringsBackTheBackupsButNoLockOrHoldAndLeavesLaterHoldsAndForeignObjects() {
         earlier.names("").forEach(name -> store.write(name, new byte[7]));
         store.delete("db/hold-monday@1");
         List.of(
@@ -90,8 +90,10 @@ class RewindTest {
         rewind.run();
 
         assertEquals(
-                Stream.concat(earlier.names("").stream(), Stream.of("db/notes", "other/db/packs/1"))
-                        .filter(name -> !name.contains("/hold-"))
+                Stream.concat(
+                                earlier.names("").stream(),
+                                Stream.of("db/hold-tuesday@2", "db/notes", "other/db/packs/1"))
+                        .filter(name -> !name.equals("db/hold-monday@1"))
                         .sorted()
                         .toList(),
                 store.names(""));
