@@ -1,7 +1,6 @@
 package io.ashlar.metadata.model;
 
 import io.ashlar.common.config.ShellWord;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,15 +27,15 @@ public final class StoreReference {
         return KIT + path;
     }
 
-    /** Adds the time as of which the store is read. */
-    public static String asOf(Instant time, String keyFile) {
+    /** Adds the time, in ISO 8601 form, as of which the store is read. */
+    public static String asOf(String time, String keyFile) {
         return AS_OF + time + "," + keyFile;
     }
 
     /** Returns the time as of which the store is read, if the value has one. */
-    public static Optional<Instant> time(String keyFile) {
+    public static Optional<String> time(String keyFile) {
         Matcher timed = TIMED.matcher(keyFile);
-        return timed.lookingAt() ? Optional.of(Instant.parse(timed.group(1))) : Optional.empty();
+        return timed.lookingAt() ? Optional.of(timed.group(1)) : Optional.empty();
     }
 
     public static String withoutTime(String keyFile) {

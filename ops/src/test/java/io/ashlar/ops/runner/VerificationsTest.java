@@ -233,7 +233,8 @@ class VerificationsTest extends CommandRunner {
     @Test
     void aVerificationOfEarlierVersionsIsNotRecorded() throws IOException {
         rot(store.resolve("db"));
-        String earlier = StoreReference.asOf(Instant.EPOCH, StoreReference.toStore("main"));
+        String earlier =
+                StoreReference.asOf(Instant.EPOCH.toString(), StoreReference.toStore("main"));
 
         try (Backups backups = open()) {
             new BackupChecks(cluster, new BackupStoreAccess(store.toString(), earlier), backups)

@@ -63,7 +63,8 @@ public record BackupStoreAccess(String location, String keySource) {
 
     /** Returns a read-only view of this store as it was at a time. Its bucket must be versioned. */
     public BackupStoreAccess asOf(Instant time) {
-        return new BackupStoreAccess(location, StoreReference.asOf(time, recordedKeySource()));
+        return new BackupStoreAccess(
+                location, StoreReference.asOf(time.toString(), recordedKeySource()));
     }
 
     private Optional<Path> keyFile() {
@@ -141,7 +142,7 @@ public record BackupStoreAccess(String location, String keySource) {
     /** Applies the time, if there is one, and checks the marker of a registered store. */
     private Backups prepare(Backups opened) {
         Optional<String> name = StoreReference.name(keySource);
-        Optional<Instant> time = StoreReference.time(keySource);
+        Optional<Instant> time = StoreReference.time(keySource).map(Instant::parse);
         Backups current = opened.withOptions(StoreReference.options(location, keySource));
         try {
             Backups backups = time.map(current::asOf).orElse(current);
