@@ -16,6 +16,7 @@ import io.ashlar.metadata.catalog.periodic.SlowDevices;
 import io.ashlar.metadata.catalog.periodic.SpaceRelief;
 import io.ashlar.metadata.catalog.periodic.TemporarySnapshotExpiry;
 import io.ashlar.metadata.catalog.periodic.UpgradeFinalizer;
+import io.ashlar.metadata.catalog.periodic.VerificationSync;
 import io.ashlar.metadata.catalog.space.SpaceOrder;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.MaintenanceWindow;
@@ -23,6 +24,7 @@ import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.metadata.model.TemporaryHold;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +44,8 @@ enum PeriodicTask {
     REQUESTS(RequestExpiry.class),
     TEMPORARY_SNAPSHOTS(TemporarySnapshotExpiry.class),
     SLOW_DEVICES(SlowDevices.class),
-    UPGRADE(UpgradeFinalizer.class);
+    UPGRADE(UpgradeFinalizer.class),
+    VERIFICATIONS(VerificationSync.class);
 
     private static final int MAX_WAIT_STEPS = 10;
 
@@ -75,6 +78,7 @@ enum PeriodicTask {
                     case TEMPORARY_SNAPSHOTS ->
                             TemporarySnapshotExpiry.due(
                                     c.tables, c.millis + TemporaryHold.TIMEOUT.toMillis());
+                    case VERIFICATIONS -> new VerificationSync().due(c.tables, c.millis, c.nanos);
                     case SLOW_DEVICES -> c.slowDevices.due(c.tables, c.nanos);
                     case UPGRADE -> {
                         UpgradeFinalizer finalizer = new UpgradeFinalizer();
@@ -123,6 +127,10 @@ enum PeriodicTask {
             }
             case SELECTORS -> c.submit(snapshotSelector(PairCluster.GOLD, new Period(60)));
             case JOBS -> c.runnerBusy = false;
+            case VERIFICATIONS ->
+                    c.submit(
+                            new Command.SetStore(
+                                    new StoreRow("verified", "/verified", "", "", "/kit", false)));
             case SPACE -> {
                 c.workers.startDrill(PairCluster.MIB);
                 c.storage.leaveFree(PairStorage.CAPACITY / 20);
