@@ -7,12 +7,14 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.apply.Outcome;
+import io.ashlar.metadata.catalog.health.UnprotectedVolumes;
 import io.ashlar.metadata.catalog.plan.Plan;
 import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.ClusterVersion;
+import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.table.MemoryTables;
 import io.ashlar.metadata.table.TablesView;
@@ -60,7 +62,7 @@ public final class Catalog implements MetadataClient {
 
     @Override
     public Answer submit(Command command) {
-        return switch (Planner.plan(tables, group().view(), command)) {
+        return switch (Planner.plan(tables, group(Optional.empty()).view(), command)) {
             case Plan.Answered(Answer answer) -> answer;
             case Plan.Proposed(Event event) -> apply(event);
         };
@@ -99,14 +101,18 @@ public final class Catalog implements MetadataClient {
         if (query instanceof Query.ReportPaths paths) {
             return reachability.heard(paths);
         }
-        return Reader.answer(tables, group(), query);
+        Optional<Problem> unprotected =
+                query.equals(new Query.ShowStatus())
+                        ? new UnprotectedVolumes().poll(tables, clock.getAsLong(), 0)
+                        : Optional.empty();
+        return Reader.answer(tables, group(unprotected), query);
     }
 
     private long nanos() {
         return clock.getAsLong() * 1_000_000;
     }
 
-    private GroupState group() {
+    private GroupState group(Optional<Problem> unprotected) {
         long nowMillis = clock.getAsLong();
         reachability.pollPaths(tables, nowMillis * 1_000_000);
         Map<ServerId, ServerReport> reports = reachability.reports(tables);
@@ -115,7 +121,7 @@ public final class Catalog implements MetadataClient {
                         reachability.impairments(tables),
                         List.of(),
                         kubernetes.current(nowMillis * 1_000_000),
-                        Optional.empty());
+                        unprotected);
         return new GroupState(
                 List.of(PEER),
                 "catalog",

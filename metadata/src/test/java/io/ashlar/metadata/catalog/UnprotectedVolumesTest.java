@@ -85,7 +85,7 @@ class UnprotectedVolumesTest extends CatalogFixture {
     }
 
     @Test
-    void theLeadersScanCountsWhatTheStatusDoesNotRead() {
+    void theLeadersScanCountsTheVolumesOfAllPages() {
         int volumes = 2 * UnprotectedVolumes.PAGE + 1;
         for (int n = 0; n < volumes; n++) {
             addVolume("v" + n, 1 << 20, 1);

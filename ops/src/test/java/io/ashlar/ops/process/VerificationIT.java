@@ -1,7 +1,6 @@
 package io.ashlar.ops.process;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.ops.attach.BulkClient;
 import java.nio.file.Files;
@@ -32,10 +31,13 @@ class VerificationIT {
             }
             String kit = scratch.resolve("kit").toString();
             cluster.ashlar("store", "add", "main", store.toString(), "--save-kit", kit);
-            assertTrue(cluster.ashlar("status").contains("1 volume has no recent backup (db)"));
+            Await.until(
+                    "a reminder",
+                    LIMIT,
+                    () -> cluster.ashlar("status").contains("1 volume has no recent backup (db)"));
             cluster.ashlar("backup", "create", "db");
             cluster.ashlar("store", "confirm", "main");
-            assertFalse(cluster.ashlar("status").contains("reminder"));
+            Await.until("no reminder", LIMIT, () -> !cluster.ashlar("status").contains("reminder"));
 
             Path pack = TestFiles.dataPack(store, "db");
             byte[] bytes = Files.readAllBytes(pack);

@@ -90,7 +90,7 @@ public final class BackupProblems {
                                 !store.kitConfirmed()
                                         && tables.version().isAtLeast(ClusterVersion.V0_4_0))
                         .map(BackupProblems::unconfirmed);
-        return Stream.concat(UnprotectedVolumes.find(tables, leader).stream(), kits).toList();
+        return Stream.concat(leader.findings().unprotected().stream(), kits).toList();
     }
 
     private static Problem unconfirmed(StoreRow store) {

@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog.health;
 
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.model.DrillVolume;
@@ -19,9 +18,8 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /**
- * Finds the volumes that need a backup, and have no recent one. A status reads one page of the
- * volumes. If there are more, it shows the result of the leader's last scan, which reads a page
- * each second. Not thread-safe.
+ * Finds the volumes that need a backup, and have no recent one. The leader reads a page of the
+ * volumes each second, so that a status reads none. Not thread-safe.
  */
 public final class UnprotectedVolumes {
     public static final int PAGE = 256;
@@ -29,20 +27,18 @@ public final class UnprotectedVolumes {
     private static final Duration RECENT = Duration.ofDays(7);
     private static final Duration PAGE_INTERVAL = Duration.ofSeconds(1);
 
-    /** The status does not use the scan of a single page, so that only watches for growth. */
-    private static final Duration SINGLE_PAGE_INTERVAL = Duration.ofMinutes(1);
-
     private static final int MAX_NAMED = 5;
 
     private Scan scan = new Scan();
     private Optional<Problem> found = Optional.empty();
+    private boolean hasScanned;
     private OptionalLong nextNanos = OptionalLong.empty();
 
     /** One scan of the volumes table. */
     private static final class Scan {
         private final List<VolumeRow> oldest = new ArrayList<>();
         private int count;
-        private int pages;
+
         private VolumeId next = new VolumeId(1);
 
         /** Returns whether there may be a further page. */
@@ -59,7 +55,7 @@ public final class UnprotectedVolumes {
                 }
                 next = new VolumeId(volume.id().value() + 1);
             }
-            pages++;
+
             return page.size() == PAGE;
         }
 
@@ -85,24 +81,19 @@ public final class UnprotectedVolumes {
         }
     }
 
-    /** Returns one problem for all these volumes. */
-    static Optional<Problem> find(TablesView tables, LeaderView leader) {
-        Scan first = new Scan();
-        return first.readPage(tables, leader.clockMillis())
-                ? leader.findings().unprotected().or(() -> first.problem("at least "))
-                : first.problem("");
-    }
-
-    /** Reads the next page if it is due, and returns the result of the last complete scan. */
+    /**
+     * Reads the next page if it is due, and returns one problem for the volumes of the last scan.
+     */
     public Optional<Problem> poll(TablesView tables, long nowMillis, long nowNanos) {
         if (nowNanos - nextNanos.orElse(nowNanos) >= 0) {
-            Duration pause = PAGE_INTERVAL;
             if (!scan.readPage(tables, nowMillis)) {
                 found = scan.problem("");
-                pause = scan.pages == 1 ? SINGLE_PAGE_INTERVAL : PAGE_INTERVAL;
+                hasScanned = true;
                 scan = new Scan();
+            } else if (!hasScanned) {
+                found = scan.problem("at least ");
             }
-            nextNanos = OptionalLong.of(nowNanos + pause.toNanos());
+            nextNanos = OptionalLong.of(nowNanos + PAGE_INTERVAL.toNanos());
         }
         return found;
     }
@@ -110,6 +101,7 @@ public final class UnprotectedVolumes {
     /** Forgets what this peer has found in an earlier term. */
     public void restart() {
         scan = new Scan();
+        hasScanned = false;
         found = Optional.empty();
         nextNanos = OptionalLong.empty();
     }
