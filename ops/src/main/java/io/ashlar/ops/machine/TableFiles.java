@@ -9,6 +9,7 @@ import io.ashlar.metadata.raft.FirstPeer;
 import io.ashlar.metadata.raft.PeerConfig;
 import io.ashlar.metadata.table.MemoryTables;
 import io.ashlar.ops.tables.Agreement;
+import io.ashlar.ops.tables.CheckReport;
 import io.ashlar.ops.tables.CompressedVolumes;
 import io.ashlar.ops.tables.Rebuild;
 import io.ashlar.ops.tables.RebuiltSettings;
@@ -43,14 +44,7 @@ public final class TableFiles {
         MemoryTables tables = new MemoryTables();
         rows.accept(row -> TableCopy.put(tables, row));
         TableCopy.complete(tables);
-        Agreement.Result result =
-                Agreement.of(tables, descriptions.stream().map(Survey::read).toList());
-        return new CheckReport(
-                result.volumes(),
-                result.devices(),
-                result.known(),
-                result.mirrors(),
-                result.findings());
+        return Agreement.of(tables, descriptions.stream().map(Survey::read).toList());
     }
 
     /**

@@ -56,22 +56,11 @@ public final class Agreement {
     }
 
     /**
-     * The result of a comparison.
-     *
-     * @param volumes the number of volumes in the tables
-     * @param devices the number of devices for which a description was given, out of the {@code
-     *     known} devices in the tables
-     * @param mirrors the number of mirrors compared
-     */
-    public record Result(
-            int volumes, int devices, int known, int mirrors, List<Finding> findings) {}
-
-    /**
      * Compares the tables with server descriptions. Devices without a description are skipped.
      *
      * @throws io.ashlar.common.error.StorageException as {@link Inventory#of}
      */
-    public static Result of(TablesView tables, List<ServerWords> servers) {
+    public static CheckReport of(TablesView tables, List<ServerWords> servers) {
         Agreement agreement = new Agreement(tables);
         if (!servers.isEmpty()) {
             agreement.collect(Inventory.of(servers), servers);
@@ -85,7 +74,7 @@ public final class Agreement {
         int[] counts = new int[2];
         tables.volumes().scan((_, _) -> counts[0]++);
         tables.devices().scan((_, _) -> counts[1]++);
-        return new Result(
+        return new CheckReport(
                 counts[0], agreement.devices.size(), counts[1], agreement.compared, findings);
     }
 
@@ -107,10 +96,7 @@ public final class Agreement {
                 }
             }
         }
-        inventory
-                .volumes()
-                .values()
-                .forEach(all -> all.forEach(found -> mirrors.put(found.mirror().id(), found)));
+        inventory.mirrors().forEach(found -> mirrors.put(found.mirror().id(), found));
     }
 
     /**

@@ -34,8 +34,7 @@ record DescriptionAges(Map<String, Long> daysBefore) {
 
     /** Warnings that a volume may have writes later than its servers' descriptions. */
     List<String> doubts(FoundVolume volume) {
-        return volume.extents().stream()
-                .flatMap(extent -> extent.mirrors().stream())
+        return volume.mirrors()
                 .map(Found::server)
                 .distinct()
                 .filter(daysBefore::containsKey)

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A volume as reconstructed from its mirrors, each of which stores a description of the volume on
@@ -37,9 +38,6 @@ record FoundVolume(
         List<FoundExtent> extents,
         Optional<WrappedKey> key,
         List<String> flaws) {
-
-    /** The assumed extent size of a volume with one extent, whose labels do not reveal it. */
-    private static final long DEFAULT_EXTENT = VolumePolicy.DEFAULT_EXTENT;
 
     /** An extent, its mirrors ordered by id, and its reconstructed in-sync set. */
     record FoundExtent(long id, List<Found> mirrors, InSyncEstimate estimate) {
@@ -77,7 +75,8 @@ record FoundVolume(
         long longest =
                 mirrors.stream().mapToLong(m -> m.mirror().extentBytes()).max().orElseThrow();
         boolean one = bytes <= longest;
-        long extentBytes = one ? Math.max(longest, DEFAULT_EXTENT) : longest;
+        // The labels of a volume with one extent do not reveal its extent size.
+        long extentBytes = one ? Math.max(longest, VolumePolicy.DEFAULT_EXTENT) : longest;
         Map<Integer, Map<Long, List<Found>>> places = new TreeMap<>();
         for (Found found : mirrors) {
             places.computeIfAbsent(found.mirror().index(), _ -> new TreeMap<>())
@@ -163,19 +162,18 @@ record FoundVolume(
      * parent; empty if no label has such a record.
      */
     Optional<Lineage> lineage() {
-        return extents.stream()
-                .flatMap(extent -> extent.mirrors().stream())
+        return mirrors()
                 .flatMap(found -> found.mirror().lineage().stream())
                 .min(Comparator.comparingLong(Lineage::lastSnapshot));
     }
 
+    Stream<Found> mirrors() {
+        return extents.stream().flatMap(extent -> extent.mirrors().stream());
+    }
+
     /** The highest epoch that any of its mirrors has accepted. */
     long accepted() {
-        return extents.stream()
-                .flatMap(extent -> extent.mirrors().stream())
-                .mapToLong(found -> found.mirror().accepted())
-                .max()
-                .orElse(0);
+        return mirrors().mapToLong(found -> found.mirror().accepted()).max().orElse(0);
     }
 
     /** An estimate of the configured number of mirrors: the most common one among its extents. */

@@ -11,8 +11,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 
@@ -22,7 +22,7 @@ import java.util.UUID;
  * @param cluster the cluster that they belong to
  * @param volumes the mirrors by volume id
  */
-record Inventory(UUID cluster, Map<Long, List<Found>> volumes) {
+record Inventory(UUID cluster, SortedMap<Long, List<Found>> volumes) {
 
     /** A mirror and its location. */
     record Found(MirrorWords mirror, String server, DeviceWords device) {
@@ -56,24 +56,20 @@ record Inventory(UUID cluster, Map<Long, List<Found>> volumes) {
             for (DeviceWords device : server.devices()) {
                 String place = "%s of server '%s'".formatted(device.path(), server.server());
                 checkCluster("device " + place, device.cluster(), first);
-                Optional.ofNullable(devices.put(device.id(), place))
-                        .ifPresent(other -> {
-                            throw StorageException.invalid(
-                                    "%s and %s are the same device, %s: one is a copy; describe the servers without it, and never start a server with it"
-                                            .formatted(other, place, device.id()));
-                        });
+                String other = devices.put(device.id(), place);
+                if (other != null) {
+                    throw StorageException.invalid(
+                            "%s and %s are the same device, %s: one is a copy; describe the servers without it, and never start a server with it"
+                                    .formatted(other, place, device.id()));
+                }
                 for (MirrorWords mirror : device.mirrors()) {
                     Found found = new Found(mirror, server.server(), device);
-                    Optional.ofNullable(mirrors.put(mirror.id(), found))
-                            .ifPresent(other -> {
-                                throw StorageException.invalid(
-                                        "mirror %s of volume '%s' is on %s and on %s: describe the servers without the wrong device"
-                                                .formatted(
-                                                        mirror.id(),
-                                                        mirror.volumeName(),
-                                                        other,
-                                                        found));
-                            });
+                    Found twin = mirrors.put(mirror.id(), found);
+                    if (twin != null) {
+                        throw StorageException.invalid(
+                                "mirror %s of volume '%s' is on %s and on %s: describe the servers without the wrong device"
+                                        .formatted(mirror.id(), mirror.volumeName(), twin, found));
+                    }
                 }
             }
         }
@@ -83,6 +79,10 @@ record Inventory(UUID cluster, Map<Long, List<Found>> volumes) {
                         .collect(
                                 groupingBy(
                                         found -> found.mirror().volume(), TreeMap::new, toList())));
+    }
+
+    List<Found> mirrors() {
+        return volumes.values().stream().flatMap(List::stream).toList();
     }
 
     private static void checkCluster(String what, UUID cluster, ServerWords first) {

@@ -141,10 +141,6 @@ public final class Rebuild {
             int volumes,
             int mirrors) {
 
-        private Result with(List<TableRow> all) {
-            return new Result(devicesOpen, all, questions, volumes, mirrors);
-        }
-
         /** Whether a decision is still missing. */
         public boolean open() {
             return devicesOpen || questions.stream().anyMatch(question -> !question.answered());
@@ -162,34 +158,28 @@ public final class Rebuild {
         rebuild.find();
         rebuild.checkAnswers();
         boolean devicesOpen = answers.missing() == Missing.UNKNOWN && !answers.acceptAll();
-        Result asked =
-                new Result(
-                        devicesOpen,
-                        List.of(),
-                        List.copyOf(rebuild.questions),
-                        rebuild.volumes.size(),
-                        rebuild.volumes.values().stream()
-                                .flatMap(volume -> volume.extents().stream())
-                                .mapToInt(extent -> extent.mirrors().size())
-                                .sum());
-        return asked.open() ? asked : asked.with(rebuild.rows(servers));
+        boolean open = devicesOpen || !rebuild.questions.stream().allMatch(Question::answered);
+        return new Result(
+                devicesOpen,
+                open ? List.of() : rebuild.rows(servers),
+                List.copyOf(rebuild.questions),
+                rebuild.volumes.size(),
+                (int) rebuild.volumes.values().stream().flatMap(FoundVolume::mirrors).count());
     }
 
     private void find() {
         long firstSnapshot =
-                inventory.volumes().values().stream()
-                        .flatMap(List::stream)
+                inventory.mirrors().stream()
                         .flatMap(found -> found.mirror().snapshots().stream())
                         .mapToLong(ServerWords.CutWords::snapshot)
                         .min()
                         .orElse(Long.MAX_VALUE);
         Map<String, Long> owners = new HashMap<>();
         List<FoundVolume> all =
-                new TreeMap<>(inventory.volumes())
-                        .entrySet().stream()
-                                .map(entry -> FoundVolume.of(entry.getKey(), entry.getValue()))
-                                .filter(volume -> !DrillVolume.isName(volume.name()))
-                                .toList();
+                inventory.volumes().entrySet().stream()
+                        .map(entry -> FoundVolume.of(entry.getKey(), entry.getValue()))
+                        .filter(volume -> !DrillVolume.isName(volume.name()))
+                        .toList();
         all.stream()
                 .filter(volume ->
                         volume.flaws().isEmpty() && !answers.leftOut().contains(volume.id()))
@@ -211,8 +201,7 @@ public final class Rebuild {
                 reasons.add(MAYBE_CLONE);
             }
             String name = volume.name().replace(ReplicationRow.MIRROR_SUFFIX, "");
-            if (volume.extents().stream()
-                    .flatMap(extent -> extent.mirrors().stream())
+            if (volume.mirrors()
                     .anyMatch(found ->
                             found.mirror().volumeName().endsWith(ReplicationRow.MIRROR_SUFFIX))) {
                 reasons.add(
@@ -304,18 +293,16 @@ public final class Rebuild {
         long volume = 0;
         long extent = 0;
         long mirror = 0;
-        for (List<Found> all : inventory.volumes().values()) {
-            for (Found found : all) {
-                MirrorWords description = found.mirror();
-                volume = Math.max(volume, description.volume());
-                extent = Math.max(extent, description.extent());
-                mirror = Math.max(mirror, description.id());
-                for (ServerWords.CutWords cut : description.snapshots()) {
-                    volume = Math.max(volume, cut.snapshot());
-                }
-                for (long member : description.inSync()) {
-                    mirror = Math.max(mirror, member);
-                }
+        for (Found found : inventory.mirrors()) {
+            MirrorWords description = found.mirror();
+            volume = Math.max(volume, description.volume());
+            extent = Math.max(extent, description.extent());
+            mirror = Math.max(mirror, description.id());
+            for (ServerWords.CutWords cut : description.snapshots()) {
+                volume = Math.max(volume, cut.snapshot());
+            }
+            for (long member : description.inSync()) {
+                mirror = Math.max(mirror, member);
             }
         }
         return ClusterRow.UNFORMED
@@ -362,8 +349,7 @@ public final class Rebuild {
                         inSync,
                         estimate.setVersion(),
                         estimate.history(), // Devices do not record past losses, so assume one:
-                        // fast paths
-                        // take a zero to mean that no write was ever lost.
+                        // fast paths take a zero to mean that no write was ever lost.
                         1,
                         estimate.unsure() ? 0 : 1, // 0 makes the clients' next flush fail (P5)
                         List.of(),

@@ -6,10 +6,9 @@ import com.google.protobuf.Message;
 import io.ashlar.metadata.proto.Rows;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -25,17 +24,7 @@ final class RowJson {
 
     static ObjectNode of(Message row) {
         ObjectNode json = NODES.objectNode();
-        for (Map.Entry<FieldDescriptor, Object> field : row.getAllFields().entrySet()) {
-            JsonNode value;
-            if (field.getValue() instanceof List<?> many) {
-                ArrayNode array = NODES.arrayNode();
-                many.forEach(one -> array.add(value(one)));
-                value = array;
-            } else {
-                value = value(field.getValue());
-            }
-            json.set(field.getKey().getName(), value);
-        }
+        row.getAllFields().forEach((field, value) -> json.set(field.getName(), value(value)));
         return json;
     }
 
@@ -43,6 +32,8 @@ final class RowJson {
         return switch (value) {
             case Rows.Uuid id -> NODES.stringNode(new UUID(id.getHigh(), id.getLow()).toString());
             case Message message -> of(message);
+            case List<?> many ->
+                    NODES.arrayNode().addAll(many.stream().map(RowJson::value).toList());
             case EnumValueDescriptor word -> NODES.stringNode(word.getName());
             case Long number -> NODES.numberNode(number);
             case Integer number -> NODES.numberNode(number);
@@ -60,11 +51,9 @@ final class RowJson {
         check(json.isObject(), "{...}", json);
         for (Map.Entry<String, JsonNode> given : json.properties()) {
             FieldDescriptor field =
-                    Optional.ofNullable(row.getDescriptorForType().findFieldByName(given.getKey()))
-                            .orElseThrow(() ->
-                                    new IllegalArgumentException(
-                                            "this version does not know the field '%s'"
-                                                    .formatted(given.getKey())));
+                    known(
+                            row.getDescriptorForType().findFieldByName(given.getKey()),
+                            "field '" + given.getKey() + "'");
             if (field.isRepeated()) {
                 check(given.getValue().isArray(), "[...]", given.getValue());
                 given.getValue()
@@ -88,12 +77,7 @@ final class RowJson {
                 }
                 yield into(inner, json).build();
             }
-            case ENUM ->
-                    Optional.ofNullable(field.getEnumType().findValueByName(text(json)))
-                            .orElseThrow(() ->
-                                    new IllegalArgumentException(
-                                            "this version does not know the value %s"
-                                                    .formatted(json)));
+            case ENUM -> known(field.getEnumType().findValueByName(text(json)), "value " + json);
             case LONG -> {
                 check(json.canConvertToLong() && json.isIntegralNumber(), "a number", json);
                 yield json.longValue();
@@ -111,6 +95,13 @@ final class RowJson {
                     throw new IllegalArgumentException(
                             "unsupported field type " + field.getJavaType());
         };
+    }
+
+    private static <T> T known(@Nullable T found, String what) {
+        if (found == null) {
+            throw new IllegalArgumentException("this version does not know the " + what);
+        }
+        return found;
     }
 
     private static String text(JsonNode json) {

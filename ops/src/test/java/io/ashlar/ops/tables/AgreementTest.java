@@ -90,10 +90,9 @@ class AgreementTest {
     void devicesThatHoldWhatTheTablesSayAgree() {
         List<List<MirrorWords>> same = List.of(List.of(mirror(1, 3, 0)), List.of(mirror(2, 3, 0)));
         assertEquals(
-                new Agreement.Result(1, 2, 2, 2, List.of()),
+                new CheckReport(1, 2, 2, 2, List.of()),
                 Agreement.of(tables(), servers(CLUSTER, same)));
-        assertEquals(
-                new Agreement.Result(1, 0, 2, 0, List.of()), Agreement.of(tables(), List.of()));
+        assertEquals(new CheckReport(1, 0, 2, 0, List.of()), Agreement.of(tables(), List.of()));
     }
 
     @Test

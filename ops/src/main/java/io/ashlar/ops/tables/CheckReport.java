@@ -1,7 +1,6 @@
-package io.ashlar.ops.machine;
+package io.ashlar.ops.tables;
 
 import io.ashlar.ops.report.Report;
-import io.ashlar.ops.tables.Agreement;
 import java.util.List;
 import java.util.stream.Collectors;
 
