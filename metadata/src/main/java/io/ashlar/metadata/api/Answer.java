@@ -68,7 +68,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The metadata group's answer to a {@link Command} or a {@link Query}. An answer does not copy its
@@ -194,7 +196,36 @@ public sealed interface Answer {
             List<Usage> usage,
             Map<ServerId, ServerReport> reports,
             List<Problem> problems)
-            implements Answer {}
+            implements Answer {
+
+        public Optional<ServerRow> server(ServerId id) {
+            return servers.stream().filter(row -> row.id().equals(id)).findFirst();
+        }
+
+        /** Whether the server is registered and has its session. */
+        public boolean isAlive(ServerId id) {
+            return server(id).filter(ServerRow::alive).isPresent();
+        }
+
+        public List<DeviceRow> devicesOf(ServerId id) {
+            return devices.stream().filter(row -> row.server().equals(id)).toList();
+        }
+
+        /** Counts the mirrors on the devices that match. */
+        public long mirrorsOn(Predicate<DeviceRow> device) {
+            return IntStream.range(0, devices.size())
+                    .filter(at -> device.test(devices.get(at)))
+                    .mapToLong(at -> usage.get(at).mirrors())
+                    .sum();
+        }
+
+        /** Returns the space that a device's server has reported for it. */
+        public Optional<ServerReport.DeviceSpace> spaceOf(DeviceRow device) {
+            return reports.getOrDefault(device.server(), ServerReport.NONE).devices().stream()
+                    .filter(space -> space.device().equals(device.id()))
+                    .findFirst();
+        }
+    }
 
     /**
      * The answer to a server's heartbeat.

@@ -70,17 +70,13 @@ public record BalanceReport(
 
     /** Builds the report from the metadata group's answers. */
     public static BalanceReport of(Answer.Balance balance, Answer.Servers servers, boolean dryRun) {
-        Map<DeviceId, ServerReport.DeviceSpace> spaces = new HashMap<>();
-        servers.reports()
-                .values()
-                .forEach(report ->
-                        report.devices().forEach(space -> spaces.put(space.device(), space)));
+
         Map<DeviceId, String> names = new HashMap<>();
         List<Device> devices = new ArrayList<>();
         for (int i = 0; i < servers.devices().size(); i++) {
             DeviceRow row = servers.devices().get(i);
             names.put(row.id(), row.server() + ":" + row.path());
-            Optional<ServerReport.DeviceSpace> space = Optional.ofNullable(spaces.get(row.id()));
+            Optional<ServerReport.DeviceSpace> space = servers.spaceOf(row);
             devices.add(
                     new Device(
                             row.id().toString(),

@@ -1,11 +1,10 @@
 package io.ashlar.ops.machine;
 
-import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.InitialMirrors;
-import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.ServerReport.DeviceSpace;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import java.util.Collection;
@@ -37,7 +36,7 @@ public record FreeCapacity(long availableBytes, long largestBytes) {
     /** Computes it from a detailed list of servers. */
     public static FreeCapacity of(Answer.Servers servers, VolumePolicy policy) {
         Map<ServerId, String> domains = domains(servers, policy);
-        Map<DeviceId, ServerReport.DeviceSpace> spaces = spaces(servers);
+
         Map<String, Long> unallocated = new HashMap<>();
         Map<String, Long> wholeExtents = new HashMap<>();
         Map<String, Long> largestExtent = new HashMap<>();
@@ -46,11 +45,9 @@ public record FreeCapacity(long availableBytes, long largestBytes) {
             String domain = domains.get(device.server());
             if (domain != null && accepts(device, policy)) {
                 long allocated = servers.usage().get(i).bytes();
-                ServerReport.DeviceSpace space =
-                        spaces.getOrDefault(
-                                device.id(),
-                                new ServerReport.DeviceSpace(
-                                        device.id(), 0, device.capacityBytes()));
+                DeviceSpace space =
+                        servers.spaceOf(device)
+                                .orElse(new DeviceSpace(device.id(), 0, device.capacityBytes()));
                 // Snapshots take space that no volume has allocated.
                 long free = Math.min(space.usableBytes() - allocated, space.freeBytes());
                 long allowed =
@@ -81,16 +78,17 @@ public record FreeCapacity(long availableBytes, long largestBytes) {
      */
     public static Optional<Long> writableBytes(Answer.Servers servers, VolumePolicy policy) {
         Map<ServerId, String> domains = domains(servers, policy);
-        Map<DeviceId, ServerReport.DeviceSpace> spaces = spaces(servers);
+
         Map<String, Long> free = new HashMap<>();
         for (DeviceRow device : servers.devices()) {
             String domain = domains.get(device.server());
-            ServerReport.DeviceSpace space = spaces.get(device.id());
-            if (domain != null && space != null && accepts(device, policy)) {
-                free.merge(domain, space.freeBytes(), Long::sum);
+
+            if (domain != null && accepts(device, policy)) {
+                servers.spaceOf(device)
+                        .ifPresent(space -> free.merge(domain, space.freeBytes(), Long::sum));
             }
         }
-        return spaces.isEmpty()
+        return servers.reports().values().stream().allMatch(report -> report.devices().isEmpty())
                 ? Optional.empty()
                 : Optional.of(mirrored(free.values(), policy.mirrors()));
     }
@@ -99,14 +97,6 @@ public record FreeCapacity(long availableBytes, long largestBytes) {
         return servers.servers().stream()
                 .filter(ServerRow::inService)
                 .collect(Collectors.toMap(ServerRow::id, policy::domainOf));
-    }
-
-    private static Map<DeviceId, ServerReport.DeviceSpace> spaces(Answer.Servers servers) {
-        Map<DeviceId, ServerReport.DeviceSpace> spaces = new HashMap<>();
-        servers.reports().values().stream()
-                .flatMap(report -> report.devices().stream())
-                .forEach(space -> spaces.put(space.device(), space));
-        return spaces;
     }
 
     private static boolean accepts(DeviceRow device, VolumePolicy policy) {

@@ -37,7 +37,7 @@ public final class LastCopies {
         Answer.Servers known = metadata.listServers();
         Set<DeviceId> usable = new HashSet<>(kept);
         for (DeviceRow device : known.devices()) {
-            if (device.online() && isAlive(known, device.server())) {
+            if (device.online() && known.isAlive(device.server())) {
                 usable.add(device.id());
             }
         }
@@ -66,11 +66,6 @@ public final class LastCopies {
     private static boolean hasLostBlocks(VolumeCondition condition) {
         return condition.fault(VolumeFault.Kind.UNREADABLE_BLOCK).isPresent()
                 || condition.fault(VolumeFault.Kind.SNAPSHOT_DAMAGED).isPresent();
-    }
-
-    /** Whether the server is registered and has its session. */
-    public static boolean isAlive(Answer.Servers known, ServerId server) {
-        return known.servers().stream().anyMatch(row -> row.id().equals(server) && row.alive());
     }
 
     private static boolean depends(

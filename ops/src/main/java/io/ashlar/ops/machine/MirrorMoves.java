@@ -17,6 +17,7 @@ import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
@@ -29,7 +30,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Moves a volume's mirrors to other devices, drains and classifies devices, and waits for the
@@ -190,11 +190,14 @@ public record MirrorMoves(MetadataClient metadata) {
     public void awaitDrained(DeviceId device, Wait wait) {
         while (true) {
             Answer.Servers servers = Answers.retryWhileUnavailable(metadata::listServers);
-            int at = servers.devices().stream().map(DeviceRow::id).toList().indexOf(device);
-            if (at < 0 || servers.usage().get(at).mirrors() == 0) {
+            if (servers.mirrorsOn(one -> one.id().equals(device)) == 0) {
                 return;
             }
-            DeviceRow row = servers.devices().get(at);
+            DeviceRow row =
+                    servers.devices().stream()
+                            .filter(one -> one.id().equals(device))
+                            .findAny()
+                            .orElseThrow();
             String name = row.server() + ":" + row.path();
             if (!row.draining()) {
                 throw new StorageException(
@@ -221,13 +224,10 @@ public record MirrorMoves(MetadataClient metadata) {
     public void awaitDrained(ServerId server, Wait wait) {
         while (true) {
             Answer.Servers servers = serversWithProblems();
-            if (IntStream.range(0, servers.devices().size())
-                    .filter(at -> servers.devices().get(at).server().equals(server))
-                    .allMatch(at -> servers.usage().get(at).mirrors() == 0)) {
+            if (servers.mirrorsOn(device -> device.server().equals(server)) == 0) {
                 return;
             }
-            if (servers.servers().stream()
-                    .noneMatch(row -> row.id().equals(server) && row.draining())) {
+            if (servers.server(server).filter(ServerRow::draining).isEmpty()) {
                 throw new StorageException(
                         ErrorCode.CONFLICT, "server '" + server + "' is no longer being drained");
             }

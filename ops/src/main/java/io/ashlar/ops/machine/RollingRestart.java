@@ -25,30 +25,13 @@ import java.util.stream.Stream;
 /**
  * Restarts the running daemons one at a time, in the order of an upgrade. The next one follows only
  * when the cluster has its full redundancy again, and the first failure ends the procedure.
+ *
+ * @param peers each call probes the members of the metadata group
  */
-public final class RollingRestart {
+public record RollingRestart(
+        ClusterUnits units, MetadataClient metadata, Supplier<List<PeerState>> peers, Check check) {
     /** If this command is interrupted, repairs resume after this time. */
     private static final Duration MAINTENANCE = Duration.ofHours(1);
-
-    private final ClusterUnits units;
-    private final MetadataClient metadata;
-    private final Supplier<List<PeerState>> peers;
-    private final Check check;
-    private final List<Warning> warnings = new ArrayList<>();
-
-    /**
-     * Prepares one restart. Each call of {@code peers} probes the members of the metadata group.
-     */
-    public RollingRestart(
-            ClusterUnits units,
-            MetadataClient metadata,
-            Supplier<List<PeerState>> peers,
-            Check check) {
-        this.units = units;
-        this.metadata = metadata;
-        this.peers = peers;
-        this.check = check;
-    }
 
     /** Returns the warnings of maintenance mode. */
     public List<Warning> run() {
@@ -62,7 +45,8 @@ public final class RollingRestart {
             units.restart(peer);
             awaitPeers();
         }
-        running(Unit.SERVER).forEach(this::restartServer);
+        List<Warning> warnings = new ArrayList<>();
+        running(Unit.SERVER).forEach(server -> restartServer(server, warnings));
         // One machine at a time, because its runner and its API may be one process.
         Stream.concat(running(Unit.RUNNER).stream(), running(Unit.API).stream())
                 .sorted(Comparator.comparing(Instance::machine))
@@ -141,7 +125,7 @@ public final class RollingRestart {
         Polling.until(units.timeout(), () -> servers().stream().allMatch(ServerRow::alive));
     }
 
-    private void restartServer(Instance server) {
+    private void restartServer(Instance server, List<Warning> warnings) {
         awaitSessions();
         // The machine's metadata peer keeps running, so the quorum needs no check.
         warnings.addAll(maintenance(server).enter(MAINTENANCE, check, List.of()).problems());

@@ -110,7 +110,7 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
         List<Device> devices =
                 IntStream.range(0, all.devices().size())
                         .filter(i -> all.devices().get(i).server().equals(row.id()))
-                        .mapToObj(i -> device(all.devices().get(i), all.usage().get(i), report))
+                        .mapToObj(i -> device(all.devices().get(i), all.usage().get(i), all))
                         .toList();
         return new Server(
                 row.id().name(),
@@ -130,9 +130,8 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
                 row.nvme().map(port -> port.address().toString()));
     }
 
-    private static Device device(DeviceRow row, Usage usage, ServerReport report) {
-        Optional<ServerReport.DeviceSpace> space =
-                report.devices().stream().filter(d -> d.device().equals(row.id())).findFirst();
+    private static Device device(DeviceRow row, Usage usage, Answer.Servers all) {
+        Optional<ServerReport.DeviceSpace> space = all.spaceOf(row);
         return new Device(
                 row.id().toString(),
                 row.path(),

@@ -79,23 +79,23 @@ public final class SiteResume {
 
     /** Waits until every live server has said which of its mirrors lost power. */
     private Answer.Servers awaitReports() {
-        for (Polling polling = new Polling(); ; polling.pause()) {
-            Answer.Servers servers = metadata.serverDetails();
-
-            Optional<DeviceRow> silent =
-                    servers.devices().stream()
-                            .filter(device -> isUnreported(servers, device))
-                            .findFirst();
-            if (silent.isEmpty()) {
-                return servers;
-            }
-            if (polling.exceeds(TIMEOUT)) {
-                throw new StorageException(
-                        ErrorCode.UNAVAILABLE,
-                        "server '%s' has not reported the state of device %s: try again, or upgrade that server"
-                                .formatted(silent.get().server(), silent.get().path()));
-            }
+        Answer.Servers servers =
+                new Polling()
+                        .await(TIMEOUT, metadata::serverDetails, now -> unreported(now).isEmpty());
+        Optional<DeviceRow> silent = unreported(servers);
+        if (silent.isPresent()) {
+            throw new StorageException(
+                    ErrorCode.UNAVAILABLE,
+                    "server '%s' has not reported the state of device %s: try again, or upgrade that server"
+                            .formatted(silent.get().server(), silent.get().path()));
         }
+        return servers;
+    }
+
+    private static Optional<DeviceRow> unreported(Answer.Servers servers) {
+        return servers.devices().stream()
+                .filter(device -> isUnreported(servers, device))
+                .findFirst();
     }
 
     private static boolean isUnreported(Answer.Servers servers, DeviceRow device) {
@@ -108,9 +108,7 @@ public final class SiteResume {
     }
 
     private static ServerRow row(Answer.Servers servers, ServerId server) {
-        return servers.servers().stream()
-                .filter(row -> row.id().equals(server))
-                .findFirst()
+        return servers.server(server)
                 .orElseThrow(() ->
                         new StorageException(
                                 ErrorCode.NOT_FOUND,
@@ -119,17 +117,13 @@ public final class SiteResume {
 
     private static void checkDown(Answer.Servers servers, ServerId server) {
         if (row(servers, server).alive()) {
+            boolean failed = !servers.devicesOf(server).stream().allMatch(DeviceRow::online);
             throw new StorageException(
                     ErrorCode.CONFLICT,
                     "server '%s' is alive, so it cannot be given up%s; nothing was changed"
                             .formatted(
                                     server,
-                                    servers.devices().stream()
-                                                    .anyMatch(device ->
-                                                            device.server().equals(server)
-                                                                    && !device.online())
-                                            ? ": omit --without to give up its failed device"
-                                            : ""));
+                                    failed ? ": omit --without to give up its failed device" : ""));
         }
     }
 

@@ -14,7 +14,6 @@ import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.dataplane.store.log.DeviceResize;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.RemoveDevice;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
@@ -109,8 +108,7 @@ public record DeviceCommands(Session session) {
         if (wait.enabled()) {
             moves.awaitDrained(id, wait);
         }
-        DoneReport report = new DoneReport(wait.enabled() ? "drained" : "draining", device);
-        session.print(report);
+        session.print(new DoneReport(wait.enabled() ? "drained" : "draining", device));
     }
 
     @Command(
@@ -233,7 +231,7 @@ public record DeviceCommands(Session session) {
                     "server '%s' runs at %s: stop it first, and wait until 'ashlar server list' shows it as expired"
                             .formatted(server.id(), server.peerAddress()));
         }
-        ClusterId cluster = session.ask(new Query.ShowStatus(), Answer.Status.class).cluster();
+        ClusterId cluster = session.clusterId();
         UnusableDirectory.rootWarning(directory).ifPresent(session.err()::println);
         ServerIdentity.adopt(directory, server, cluster);
         session.print(new DoneReport("adopted server", server.id().name()));
@@ -242,9 +240,7 @@ public record DeviceCommands(Session session) {
     private static ServerRow ownerOf(DeviceId id, Answer.Servers known) {
         return known.devices().stream()
                 .filter(device -> device.id().equals(id))
-                .flatMap(device ->
-                        known.servers().stream()
-                                .filter(server -> server.id().equals(device.server())))
+                .flatMap(device -> known.server(device.server()).stream())
                 .findFirst()
                 .orElseThrow(() ->
                         new StorageException(

@@ -7,6 +7,7 @@ import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.UnusableDirectory;
+import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.RevokeJoinToken;
 import io.ashlar.metadata.api.Command.SetHostVolumes;
@@ -132,7 +133,7 @@ public record MachineCommands(Session session) {
         Optional<MemberRemoval> member =
                 list.named(name)
                         .filter(Machine::isMember)
-                        .map(_ -> new MemberRemoval(session, name, force));
+                        .map(_ -> new MemberRemoval(session, new ServerId(name), force));
         member.ifPresent(MemberRemoval::beforeRevocation);
 
         Machines.remove(session, name);

@@ -43,7 +43,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -452,8 +451,7 @@ public final class ServerCommand implements Runnable, CheckedOptions {
         try {
             return session.serverDetails().problems().stream()
                     .filter(problem ->
-                            Set.of(ProblemKind.STUCK.id(), ProblemKind.LAST_PATH.id())
-                                    .contains(problem.kind()))
+                            problem.is(ProblemKind.STUCK) || problem.is(ProblemKind.LAST_PATH))
                     .filter(problem -> problem.subject().equals(server))
                     .toList();
         } catch (StorageException e) {

@@ -145,7 +145,7 @@ final class ConfigFiles {
     }
 
     private Path file(String name) {
-        return machine.config.resolve(name + ".conf");
+        return machine.config().resolve(name + ".conf");
     }
 
     /** The file holds no secret, and the daemons can read it whatever the umask is. */
@@ -156,6 +156,6 @@ final class ConfigFiles {
         Files.getFileAttributeView(next, PosixFileAttributeView.class, NOFOLLOW_LINKS)
                 .setPermissions(PosixFilePermissions.fromString("rw-r--r--"));
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-        DurableFile.syncNames(machine.config);
+        DurableFile.syncNames(machine.config());
     }
 }

@@ -9,19 +9,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** Where a machine's files are, who owns them, and what runs its daemons. */
-public final class Installation {
-
-    final Path config;
-    final Path data;
-    final Account account;
-    final Supervisor supervisor;
-
-    Installation(Path config, Path data, Account account, Supervisor supervisor) {
-        this.config = config;
-        this.data = data;
-        this.account = account;
-        this.supervisor = supervisor;
-    }
+public record Installation(Path config, Path data, Account account, Supervisor supervisor) {
 
     /** Returns the installation of the Debian package. */
     public static Installation ofPackage() {

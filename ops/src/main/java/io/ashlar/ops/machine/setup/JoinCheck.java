@@ -15,6 +15,7 @@ import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.ops.authority.Enrolment;
 import io.ashlar.ops.authority.JoinToken;
+import io.ashlar.ops.authority.Machines;
 import io.ashlar.ops.machine.LastCopies;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -89,16 +90,15 @@ public record JoinCheck(
         if (role == Machine.Role.MEMBER) {
             JoinCheck check = parse(fields);
             check.checkServer(metadata, known);
-            MachineList machines =
-                    metadata.ask(new Query.ListMachines(), Answer.Machines.class)
-                            .list()
-                            .orElseThrow();
+            MachineList machines = Machines.read(metadata).list().orElseThrow();
             check.checkAddress(machines);
             GroupPeers group = GroupPeers.read(metadata);
             if (check.replaces) {
                 group.requireStopped(check.name, machines.members(), check.listening);
             }
-            revoked = check.hasServer(known) && machines.named(check.name).isEmpty();
+            revoked =
+                    known.server(new ServerId(check.name)).isPresent()
+                            && machines.named(check.name).isEmpty();
             requireOpen("machine '" + member + "'", check.listening);
             alive.forEach(row -> needed.add(row.peerAddress()));
             needed.addAll(group.addresses());
@@ -142,10 +142,6 @@ public record JoinCheck(
         }
     }
 
-    private boolean hasServer(Answer.Servers known) {
-        return known.servers().stream().anyMatch(row -> row.id().name().equals(name));
-    }
-
     private void checkServer(MetadataClient metadata, Answer.Servers known) {
         ServerId server = new ServerId(name);
         if (listening.stream().anyMatch(HostPort::isLoopback)
@@ -155,7 +151,7 @@ public record JoinCheck(
                     "the other machines cannot reach a loopback address: give another --address");
         }
         if (!replaces) {
-            if (hasServer(known)) {
+            if (known.server(server).isPresent()) {
                 throw new StorageException(
                         ErrorCode.ALREADY_EXISTS,
                         "the cluster has a server '%s': give another --name, or take its place with --replace %s"
@@ -163,16 +159,12 @@ public record JoinCheck(
             }
             return;
         }
-        if (LastCopies.isAlive(known, server)) {
+        if (known.isAlive(server)) {
             throw new StorageException(
                     ErrorCode.IN_USE,
                     "machine '%s' is alive, and only a dead one can be replaced".formatted(name));
         }
-        if (!known.devices().stream()
-                .filter(row -> row.server().equals(server))
-                .map(DeviceRow::id)
-                .toList()
-                .containsAll(kept)) {
+        if (!known.devicesOf(server).stream().map(DeviceRow::id).toList().containsAll(kept)) {
             throw new StorageException(
                     ErrorCode.ALREADY_EXISTS,
                     "a --device holds data of a server other than '%s': give only its disks, or empty directories"

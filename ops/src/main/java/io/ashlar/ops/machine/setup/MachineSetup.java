@@ -90,10 +90,10 @@ public final class MachineSetup {
 
     /** {@code clusterCheck} runs while this machine's ports are open. */
     private void configure(Supplier<Admission> clusterCheck) throws IOException {
-        Account.create(machine.config);
+        Account.create(machine.config());
         try (FileChannel lock =
                 FileChannel.open(
-                        machine.config.resolve(".setup.lock"),
+                        machine.config().resolve(".setup.lock"),
                         StandardOpenOption.CREATE,
                         StandardOpenOption.WRITE,
                         NOFOLLOW_LINKS)) {
@@ -108,11 +108,11 @@ public final class MachineSetup {
                 try (PortProbe _ = new PortProbe(addresses(plan.ports().all()))) {
                     admission = clusterCheck.get();
                 }
-                plan.devices().forEach(device -> device.prepare(machine.account));
+                plan.devices().forEach(device -> device.prepare(machine.account()));
                 // 1. The plan, which claims all later files. 2. The certificate. 3. The options.
                 files.recordPlan(admission.finalized());
-                machine.account.own(machine.tls());
-                machine.account.run(admission.enrol());
+                machine.account().own(machine.tls());
+                machine.account().run(admission.enrol());
             }
             files.writeMissing();
         }
@@ -128,7 +128,7 @@ public final class MachineSetup {
             if (!replaces() || device.existing().isEmpty()) {
                 device.requireNew();
             }
-            if (machine.supervisor.forbids(real) || machine.supervisor.forbids(device.path())) {
+            if (machine.supervisor().forbids(real) || machine.supervisor().forbids(device.path())) {
                 throw new StorageException(
                         ErrorCode.INVALID,
                         "the server's unit cannot keep data in %s: use a directory below /srv or /mnt"

@@ -21,23 +21,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 
 /** Removes a member's metadata peer and server around its revocation. */
-public final class MemberRemoval {
+public record MemberRemoval(ClusterAccess cluster, ServerId server, boolean force) {
 
     /** How long a revoked server may take to lose its session. */
     private static final Duration EXPIRY_TIMEOUT = Duration.ofSeconds(30);
-
-    private final ClusterAccess cluster;
-    private final ServerId server;
-    private final boolean force;
-
-    public MemberRemoval(ClusterAccess cluster, String name, boolean force) {
-        this.cluster = cluster;
-        this.server = new ServerId(name);
-        this.force = force;
-    }
 
     /**
      * Checks that the member is not needed, and removes its peer, whose vote that may still take.
@@ -60,22 +49,22 @@ public final class MemberRemoval {
         for (HostPort peer : group.on(server.name(), members)) {
             var _ = new Membership(group.addresses(), cluster.tls()).remove(peer, false);
         }
-        if (row(known).isPresent()) {
+        if (known.server(server).isPresent()) {
             new ServerRetirement(cluster, server).drain(true);
         }
     }
 
     private void requireUnneeded(Answer.Servers known) {
-        if (LastCopies.isAlive(known, server)
-                && (hasMirrors(known) || row(known).filter(ServerRow::draining).isEmpty())) {
+        if (known.isAlive(server)
+                && (hasMirrors(known)
+                        || known.server(server).filter(ServerRow::draining).isEmpty())) {
             throw new StorageException(
                     ErrorCode.IN_USE,
                     "the server of machine '%s' is alive: run 'ashlar server drain %s --wait' first, or add --force"
                             .formatted(server, server));
         }
         for (Problem problem : known.problems()) {
-            if (problem.kind().equals(ProblemKind.LAST_PATH.id())
-                    && problem.subject().equals(server.name())) {
+            if (problem.is(ProblemKind.LAST_PATH) && problem.subject().equals(server.name())) {
                 throw new StorageException(ErrorCode.IN_USE, problem.message());
             }
         }
@@ -91,11 +80,11 @@ public final class MemberRemoval {
     /** Removes the server, or returns why it stays listed. */
     public Optional<Warning> afterRevocation() {
         Answer.Servers known = cluster.serverDetails();
-        if (row(known).isEmpty()) {
+        if (known.server(server).isEmpty()) {
             return Optional.empty();
         }
         Wait wait = new Wait(true, EXPIRY_TIMEOUT);
-        while (!hasMirrors(known) && LastCopies.isAlive(known, server) && wait.tryPause()) {
+        while (!hasMirrors(known) && known.isAlive(server) && wait.tryPause()) {
             known = cluster.serverDetails();
         }
         try {
@@ -111,14 +100,7 @@ public final class MemberRemoval {
         }
     }
 
-    private Optional<ServerRow> row(Answer.Servers known) {
-        return known.servers().stream().filter(row -> row.id().equals(server)).findAny();
-    }
-
     private boolean hasMirrors(Answer.Servers known) {
-        return IntStream.range(0, known.devices().size())
-                .anyMatch(at ->
-                        known.devices().get(at).server().equals(server)
-                                && known.usage().get(at).mirrors() > 0);
+        return known.mirrorsOn(device -> device.server().equals(server)) > 0;
     }
 }

@@ -44,16 +44,17 @@ record Replacement(Installation machine, MachinePlan plan, ClusterAccess cluster
      */
     void takeOver() throws IOException {
         removeOldPeer();
-        for (ServerRow old : cluster.listServers().servers()) {
-            if (old.id().equals(plan.server())) {
-                cluster.submit(new Command.DrainServer(old.id(), false), Answer.Done.class);
-                cluster.submit(new Command.ExitMaintenance(old.id()), Answer.class);
-                ClusterId id = cluster.clusterId();
-                machine.account.run(() -> {
-                    DurableFile.replace(unfinished(), "");
-                    ServerIdentity.adopt(machine.server(), old, id);
-                });
-            }
+        Optional<ServerRow> known = cluster.listServers().server(plan.server());
+        if (known.isPresent()) {
+            ServerRow old = known.get();
+            cluster.submit(new Command.DrainServer(old.id(), false), Answer.Done.class);
+            cluster.submit(new Command.ExitMaintenance(old.id()), Answer.class);
+            ClusterId id = cluster.clusterId();
+            machine.account()
+                    .run(() -> {
+                        DurableFile.replace(unfinished(), "");
+                        ServerIdentity.adopt(machine.server(), old, id);
+                    });
         }
     }
 
@@ -80,10 +81,8 @@ record Replacement(Installation machine, MachinePlan plan, ClusterAccess cluster
         }
         Polling.until(REPORT_TIMEOUT, this::hasReportedDevices);
         List<DeviceId> old =
-                cluster.listServers().devices().stream()
-                        .filter(row ->
-                                row.server().equals(plan.server())
-                                        && row.state() == DeviceState.FAILED)
+                cluster.listServers().devicesOf(plan.server()).stream()
+                        .filter(row -> row.state() == DeviceState.FAILED)
                         .map(DeviceRow::id)
                         .toList();
         for (DeviceId device : old) {
@@ -107,21 +106,16 @@ record Replacement(Installation machine, MachinePlan plan, ClusterAccess cluster
             new MirrorMoves(cluster).awaitDrained(device, wait);
             cluster.submit(new Command.RemoveDevice(plan.server(), device), Answer.Done.class);
         }
-        machine.account.run(() -> Files.delete(unfinished()));
+        machine.account().run(() -> Files.delete(unfinished()));
         return Optional.empty();
     }
 
     /** The leader refuses a drain until it knows the free space of the new devices. */
     private boolean hasReportedDevices() {
         Answer.Servers known = cluster.listServers();
-        List<DeviceId> reported =
-                Optional.ofNullable(known.reports().get(plan.server())).stream()
-                        .flatMap(report -> report.devices().stream())
-                        .map(space -> space.device())
-                        .toList();
-        return known.devices().stream()
-                .filter(row -> row.server().equals(plan.server()) && row.online())
-                .allMatch(row -> reported.contains(row.id()));
+        return known.devicesOf(plan.server()).stream()
+                .filter(DeviceRow::online)
+                .allMatch(row -> known.spaceOf(row).isPresent());
     }
 
     private Optional<Warning> warning(String message) {
@@ -129,6 +123,6 @@ record Replacement(Installation machine, MachinePlan plan, ClusterAccess cluster
     }
 
     private Path unfinished() {
-        return machine.data.resolve("replacing");
+        return machine.data().resolve("replacing");
     }
 }

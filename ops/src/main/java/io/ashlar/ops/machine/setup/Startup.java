@@ -9,6 +9,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.server.ServerIdentity;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.raft.ListedPeers;
 import io.ashlar.metadata.raft.MetadataPeer;
 import io.ashlar.metadata.raft.PeerAddress;
@@ -21,7 +22,6 @@ import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.fstab.MountPoints;
-import io.ashlar.ops.machine.LastCopies;
 import io.ashlar.ops.report.Warning;
 import io.ashlar.ops.systemd.Unit;
 import io.ashlar.ops.systemd.Units;
@@ -87,7 +87,7 @@ public record Startup(Installation machine, MachinePlan plan, Consumer<String> p
         await(
                 "server",
                 "the server has not registered",
-                () -> LastCopies.isAlive(servers(cluster), plan.server()));
+                () -> servers(cluster).isAlive(plan.server()));
         requireDevices(servers(cluster));
         await(
                 "metadata",
@@ -114,18 +114,15 @@ public record Startup(Installation machine, MachinePlan plan, Consumer<String> p
      */
     private void requireDevices(Answer.Servers known) {
         long configured =
-                OptionsFile.read(machine.config.resolve("server.conf")).lines().stream()
+                OptionsFile.read(machine.config().resolve("server.conf")).lines().stream()
                         .filter(line -> line.name().equals("device"))
                         .count();
-        long online =
-                known.devices().stream()
-                        .filter(row -> row.server().equals(plan.server()) && row.online())
-                        .count();
+        long online = known.devicesOf(plan.server()).stream().filter(DeviceRow::online).count();
         if (online < Math.max(1, configured)) {
             throw new StorageException(
                     ErrorCode.IO,
                     "the server cannot use all of its devices: see "
-                            + machine.supervisor.log("server"));
+                            + machine.supervisor().log("server"));
         }
     }
 
@@ -160,16 +157,16 @@ public record Startup(Installation machine, MachinePlan plan, Consumer<String> p
 
     private void start(String daemon) throws IOException {
         progress.accept("starting " + daemon);
-        machine.supervisor.start(daemon);
+        machine.supervisor().start(daemon);
         await(
                 daemon,
                 "'ashlar " + daemon + "' is not ready",
-                () -> machine.supervisor.isReady(daemon));
+                () -> machine.supervisor().isReady(daemon));
     }
 
     /** Starts a daemon in the agent's process, if the agent's configuration names it. */
     private void start(Unit unit, Units agent) throws IOException {
-        if (OptionsFile.read(machine.config.resolve("agent.conf"))
+        if (OptionsFile.read(machine.config().resolve("agent.conf"))
                 .value(unit.command())
                 .isEmpty()) {
             start(unit.command());
@@ -194,7 +191,7 @@ public record Startup(Installation machine, MachinePlan plan, Consumer<String> p
                                 .formatted(
                                         failure,
                                         STEP_TIMEOUT.toMinutes(),
-                                        machine.supervisor.log(daemon)));
+                                        machine.supervisor().log(daemon)));
             }
         }
     }
