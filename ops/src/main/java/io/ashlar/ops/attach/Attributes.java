@@ -11,7 +11,7 @@ import java.util.Optional;
  * The attributes of a netlink message, in order: each has a length, a type and a payload, padded to
  * four bytes, all in the machine's byte order (man 7 netlink). Immutable.
  */
-final class Attributes {
+record Attributes(List<Attribute> all) {
 
     /** Flag of an attribute whose payload consists of further attributes. */
     private static final int NESTED = 1 << 15;
@@ -19,18 +19,12 @@ final class Attributes {
     private static final int TYPE_MASK = (1 << 14) - 1;
     private static final int HEADER_BYTES = 4;
 
-    private static final Attributes NONE = new Attributes(List.of());
+    static final Attributes NONE = new Attributes(List.of());
 
-    private record Attribute(int type, ByteBuffer payload) {}
+    record Attribute(int type, ByteBuffer payload) {}
 
-    private final List<Attribute> all;
-
-    private Attributes(List<Attribute> all) {
-        this.all = List.copyOf(all);
-    }
-
-    static Attributes none() {
-        return NONE;
+    Attributes {
+        all = List.copyOf(all);
     }
 
     Attributes with(int type, int value) {

@@ -157,8 +157,7 @@ public final class BulkConnection implements AutoCloseable {
 
     /** Reads at an offset in bytes. */
     public byte[] read(long offset, int length) {
-        Request request = new Request(offset, new byte[length]);
-        return execute(Command.READ, false, length, request, ByteBuffer.allocate(0)).data;
+        return execute(Command.READ, false, offset, length).data;
     }
 
     /** Writes at an offset in bytes. */
@@ -168,12 +167,7 @@ public final class BulkConnection implements AutoCloseable {
 
     /** Writes a part of an array. */
     void write(long offset, byte[] data, int from, int count, boolean fua) {
-        execute(
-                Command.WRITE,
-                fua,
-                count,
-                new Request(offset, new byte[0]),
-                ByteBuffer.wrap(data, from, count));
+        execute(Command.WRITE, fua, offset, count, ByteBuffer.wrap(data, from, count));
     }
 
     /** Zeros a range and frees its space. */
@@ -181,27 +175,20 @@ public final class BulkConnection implements AutoCloseable {
         long at = offset;
         while (at < offset + length) {
             int part = (int) Math.min(1 << 30, offset + length - at);
-            execute(
-                    Command.WRITE_ZEROES,
-                    fua,
-                    part,
-                    new Request(at, new byte[0]),
-                    ByteBuffer.allocate(0));
+            execute(Command.WRITE_ZEROES, fua, at, part);
             at += part;
         }
     }
 
     /** Makes all completed writes durable. */
     public void flush() {
-        execute(Command.FLUSH, false, 0, new Request(0, new byte[0]), ByteBuffer.allocate(0));
+        execute(Command.FLUSH, false, 0, 0);
     }
 
     /** The block status of a range's start, with at least one run per context. */
     List<List<Run>> status(long offset, long wanted) {
         long length = extended ? wanted : Math.min(wanted, 1L << 31);
-        Request request = new Request(offset, new byte[0]);
-        Map<Integer, List<Run>> runs =
-                execute(Command.BLOCK_STATUS, false, length, request, ByteBuffer.allocate(0)).runs;
+        Map<Integer, List<Run>> runs = execute(Command.BLOCK_STATUS, false, offset, length).runs;
         if (!runs.keySet().containsAll(contexts)) {
             throw failed("the server's block status reply lacks a requested context");
         }
@@ -219,8 +206,12 @@ public final class BulkConnection implements AutoCloseable {
         return (extended ? header.putLong(length) : header.putInt((int) length)).array();
     }
 
-    private Request execute(
-            Command type, boolean fua, long length, Request request, ByteBuffer data) {
+    private Request execute(Command type, boolean fua, long offset, long length) {
+        return execute(type, fua, offset, length, ByteBuffer.allocate(0));
+    }
+
+    private Request execute(Command type, boolean fua, long offset, long length, ByteBuffer data) {
+        Request request = new Request(offset, new byte[type == Command.READ ? (int) length : 0]);
         long cookie = cookies.incrementAndGet();
         inFlight.put(cookie, request);
         watch(request, timeout.toNanos());

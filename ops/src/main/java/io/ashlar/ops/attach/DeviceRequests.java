@@ -46,7 +46,7 @@ final class DeviceRequests {
 
     /** Sets the size. Send it only when no request is waiting for a connection. */
     static Attributes resize(NbdDevice device, DeviceSettings settings) {
-        return named(device, settings).with(SIZE_BYTES, settings.bytes());
+        return probe(device, settings.identity()).with(SIZE_BYTES, settings.bytes());
     }
 
     /** An empty reconfiguration, which succeeds only on an attached device. */
@@ -56,22 +56,18 @@ final class DeviceRequests {
 
     /** Only selects a device. */
     static Attributes of(NbdDevice device) {
-        return Attributes.none().with(INDEX, device.index());
+        return Attributes.NONE.with(INDEX, device.index());
     }
 
     private static Attributes connected(
             NbdDevice device, DeviceSettings settings, List<Integer> sockets) {
-        Attributes items = Attributes.none();
+        Attributes items = Attributes.NONE;
         for (int socket : sockets) {
-            items = items.with(SOCK_ITEM, Attributes.none().with(SOCK_FD, socket));
+            items = items.with(SOCK_ITEM, Attributes.NONE.with(SOCK_FD, socket));
         }
-        return named(device, settings)
+        return probe(device, settings.identity())
                 .with(TIMEOUT, settings.requestLimit().toSeconds())
                 .with(DEAD_CONN_TIMEOUT, settings.deadLimit().toSeconds())
                 .with(SOCKETS, items);
-    }
-
-    private static Attributes named(NbdDevice device, DeviceSettings settings) {
-        return probe(device, settings.identity());
     }
 }

@@ -22,8 +22,11 @@ import javax.net.ssl.SSLException;
  * <p>A server needs a certificate of the cluster's authority. Its name is not checked: every such
  * certificate has access to all data, and clients reach servers at floating addresses and at pods'
  * addresses, which no certificate lists.
+ *
+ * @param tls asked for each connection, because the files are renewed, and may not exist yet when a
+ *     CSI plugin starts
  */
-public final class NbdConnector {
+public record NbdConnector(Supplier<Optional<TlsFiles>> tls) {
 
     /** Connects without TLS. */
     public static final NbdConnector PLAIN = of(Optional.empty());
@@ -45,23 +48,9 @@ public final class NbdConnector {
         }
     }
 
-    private final Supplier<Optional<TlsFiles>> tls;
-
-    private NbdConnector(Supplier<Optional<TlsFiles>> tls) {
-        this.tls = tls;
-    }
-
     /** Returns a connector that uses only TLS if the process has a certificate. */
     public static NbdConnector of(Optional<TlsFiles> tls) {
-        return encrypting(() -> tls);
-    }
-
-    /**
-     * Like {@link #of}, and gets the files for each connection, because they are renewed, and may
-     * not exist yet when a CSI plugin starts.
-     */
-    public static NbdConnector encrypting(Supplier<Optional<TlsFiles>> tls) {
-        return new NbdConnector(tls);
+        return new NbdConnector(() -> tls);
     }
 
     /**

@@ -67,7 +67,7 @@ final class NbdDriver implements AutoCloseable {
     private static NbdDriver open(Netlink requests, Netlink notifications) {
         Netlink.Outcome found =
                 requests.request(
-                        CONTROL_FAMILY, GET_FAMILY, Attributes.none().with(FAMILY_NAME, "nbd"));
+                        CONTROL_FAMILY, GET_FAMILY, Attributes.NONE.with(FAMILY_NAME, "nbd"));
         if (found.error() == ENOENT) {
             throw new StorageException(
                     ErrorCode.UNAVAILABLE,

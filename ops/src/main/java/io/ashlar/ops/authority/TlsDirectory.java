@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * Reads and writes the files in a TLS directory of the built-in authority. Each write is atomic and
  * durable. Thread-safe.
  */
-public final class TlsDirectory {
+public record TlsDirectory(Path path) {
 
     public static final String CERTIFICATE = "cert.pem";
     public static final String KEY = "key.pem";
@@ -47,16 +47,6 @@ public final class TlsDirectory {
     private static final List<String> AUTHORITIES = List.of("ca.pem", "client-ca.pem");
     private static final List<String> SECRETS =
             List.of("ca-key.pem", "client-ca-key.pem", SealingKey.FILE);
-
-    private final Path path;
-
-    public TlsDirectory(Path path) {
-        this.path = path;
-    }
-
-    public Path path() {
-        return path;
-    }
 
     /** Returns the names of the files that a joining machine copies from a member. */
     public static List<String> sharedWith(Machine.Role role) {

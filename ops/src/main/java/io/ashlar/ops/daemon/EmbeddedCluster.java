@@ -41,12 +41,10 @@ public final class EmbeddedCluster implements AutoCloseable {
     private static final int NBD_PORTS = 200;
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedCluster.class);
 
-    private final List<AutoCloseable> metadataPeers = new ArrayList<>();
+    private final List<MetadataPeer> metadataPeers = new ArrayList<>();
     private final List<Runnable> stopNotifiers = new ArrayList<>();
-    private final List<AutoCloseable> servers = new ArrayList<>();
+    private final List<ServerProcess> servers = new ArrayList<>();
     private final List<HostPort> group;
-    private final List<HostPort> nbd = new ArrayList<>();
-    private final List<HostPort> nvme = new ArrayList<>();
 
     private EmbeddedCluster(int basePort) {
         group = members().mapToObj(i -> local(basePort + i)).toList();
@@ -77,27 +75,20 @@ public final class EmbeddedCluster implements AutoCloseable {
                 members()
                         .mapToObj(i -> "metadata-" + i + "@" + group.get(i - 1))
                         .collect(Collectors.joining(","));
-        members()
-                .mapToObj(i ->
-                        PeerConfig.of("metadata-" + i, peers, directory.resolve("metadata-" + i)))
-                .forEach(config -> {
-                    MetadataPeer peer = MetadataPeer.start(config);
-                    metadataPeers.add(peer);
-                    stopNotifiers.add(
-                            Notifier.start(
-                                    config.id(), config.directory(), peer.local(), config.tls()));
-                });
+        for (int i = 1; i <= MEMBERS; i++) {
+            String id = "metadata-" + i;
+            PeerConfig config = PeerConfig.of(id, peers, directory.resolve(id));
+            MetadataPeer peer = MetadataPeer.start(config);
+            metadataPeers.add(peer);
+            stopNotifiers.add(Notifier.start(id, config.directory(), peer.local(), config.tls()));
+        }
     }
 
     private void startServers(Path directory, int basePort) {
-        members()
-                .mapToObj(i -> config(directory.resolve("server-" + i), basePort, i))
-                .forEach(config -> {
-                    ServerProcess server = ServerProcess.start(config, group);
-                    servers.add(server);
-                    nbd.add(server.nbd());
-                    server.nvme().ifPresent(nvme::add);
-                });
+        for (int i = 1; i <= MEMBERS; i++) {
+            ServerConfig config = config(directory.resolve("server-" + i), basePort, i);
+            servers.add(ServerProcess.start(config, group));
+        }
     }
 
     private ServerConfig config(Path home, int basePort, int number) {
@@ -140,12 +131,12 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     /** The NBD addresses of the servers. Clients may use any of them. */
     public List<HostPort> nbd() {
-        return List.copyOf(nbd);
+        return servers.stream().map(ServerProcess::nbd).toList();
     }
 
     /** The NVMe over TCP addresses of the servers. */
     public List<HostPort> nvme() {
-        return List.copyOf(nvme);
+        return servers.stream().flatMap(server -> server.nvme().stream()).toList();
     }
 
     /** Stops the servers, then the metadata peers. */
@@ -157,7 +148,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
 
     /** Closes in parallel, because each part waits a second or more for its connections. */
-    private static void closeTogether(List<AutoCloseable> parts) {
+    private static void closeTogether(List<? extends AutoCloseable> parts) {
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
             parts.forEach(part -> threads.execute(() -> end(part)));
         }

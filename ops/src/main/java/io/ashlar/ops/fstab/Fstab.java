@@ -37,17 +37,23 @@ public record Fstab(String text) {
         if (fields.length < 2 || fields[0].startsWith("#")) {
             return Optional.empty();
         }
-        String directory =
-                ESCAPE.matcher(fields[1])
-                        .replaceAll(code ->
-                                Matcher.quoteReplacement(
-                                        Character.toString(Integer.parseInt(code.group(1), 8))));
+
         Optional<String> volume =
                 UNIT.matcher(fields.length > 3 ? fields[3] : "")
                         .results()
                         .map(unit -> unit.group(1))
                         .findFirst();
-        return Optional.of(new Entry(line, fields[0], Path.of(directory), volume));
+        return Optional.of(new Entry(line, fields[0], Path.of(unescape(fields[1])), volume));
+    }
+
+    /**
+     * Decodes the octal escapes that this file and the kernel's mount tables have for white space.
+     */
+    public static String unescape(String field) {
+        return ESCAPE.matcher(field)
+                .replaceAll(code ->
+                        Matcher.quoteReplacement(
+                                Character.toString(Integer.parseInt(code.group(1), 8))));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.ashlar.ops.host;
 
 import io.ashlar.common.config.ByteSize;
+import io.ashlar.ops.report.Count;
 import io.ashlar.ops.report.Report;
 
 /**
@@ -19,14 +20,13 @@ public record AttachReport(
 
     @Override
     public String text() {
-        return "%s %s at %s (%s, %d connection%s), served by %s"
+        return "%s %s at %s (%s, %s), served by %s"
                 .formatted(
                         takenOver ? "keeping" : "attached",
                         volume,
                         device,
                         new ByteSize(size),
-                        connections,
-                        connections == 1 ? "" : "s",
+                        Count.of(connections, "connection"),
                         server);
     }
 }

@@ -8,18 +8,12 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /** The systemd unit that keeps a volume attached. */
-final class AttachUnit {
+record AttachUnit(String name) {
 
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
-    private final String name;
-
-    AttachUnit(String volume) {
-        name = name(volume);
-    }
-
-    static String name(String volume) {
-        return "ashlar-attach@" + volume + ".service";
+    static AttachUnit of(String volume) {
+        return new AttachUnit("ashlar-attach@" + volume + ".service");
     }
 
     /** Returns when the device is attached. The unit itself would wait for the cluster for ever. */

@@ -1,7 +1,6 @@
 package io.ashlar.ops.host;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import io.ashlar.metadata.model.HostKeyRow;
 import io.ashlar.ops.report.Report;
 import java.util.List;
 
@@ -14,12 +13,6 @@ public record HostKeyFile(
         String tlsKey,
         String dhchapSecret)
         implements Report {
-
-    public static HostKeyFile of(
-            HostKeyRow row, List<String> servers, String tlsKey, String dhchapSecret) {
-        return new HostKeyFile(
-                row.host(), HostKeysReport.stateOf(row), servers, tlsKey, dhchapSecret);
-    }
 
     @Override
     public String text() {

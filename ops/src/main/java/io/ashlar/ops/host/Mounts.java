@@ -3,6 +3,7 @@ package io.ashlar.ops.host;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
+import io.ashlar.common.file.FileTree;
 import io.ashlar.ops.attach.Attachment;
 import io.ashlar.ops.attach.NbdDevice;
 import io.ashlar.ops.attach.ServedExport;
@@ -78,7 +79,7 @@ public record Mounts(Function<Path, Optional<NbdDevice>> configuredDevice) {
                         .orElseThrow(() ->
                                 new StorageException(
                                         ErrorCode.INVALID, config + " names no device"));
-        AttachUnit unit = new AttachUnit(volume);
+        AttachUnit unit = AttachUnit.of(volume);
         unit.start();
         if (!export.isAttachedTo(device)) {
             throw unit.failure(ErrorCode.CONFLICT, "has not attached this volume to " + device);
@@ -93,7 +94,7 @@ public record Mounts(Function<Path, Optional<NbdDevice>> configuredDevice) {
             throw e;
         }
         if (!listed) {
-            write(fstab().with(AttachUnit.name(volume), device.toString(), directory, type));
+            write(fstab().with(unit.name(), device.toString(), directory, type));
         }
         unit.enable();
         // The link that enables the unit must survive a power cut.
@@ -116,14 +117,11 @@ public record Mounts(Function<Path, Optional<NbdDevice>> configuredDevice) {
     }
 
     private static void requireUnused(Path directory) throws IOException {
-        if (Files.exists(directory)) {
-            try (Stream<Path> files = Files.list(directory)) {
-                if (files.findAny().isPresent() || !mountedAt(directory).isEmpty()) {
-                    throw new StorageException(
-                            ErrorCode.IN_USE,
-                            directory + " has files or a mount, which the volume would hide");
-                }
-            }
+        if (Files.exists(directory)
+                && (!FileTree.list(directory).isEmpty() || !mountedAt(directory).isEmpty())) {
+            throw new StorageException(
+                    ErrorCode.IN_USE,
+                    directory + " has files or a mount, which the volume would hide");
         }
     }
 
@@ -220,7 +218,7 @@ public record Mounts(Function<Path, Optional<NbdDevice>> configuredDevice) {
                                         : "; its flush has failed, so its last writes may be lost"));
             }
         }
-        flushed &= new AttachUnit(volume).disable(() -> attached(volume).isPresent());
+        flushed &= AttachUnit.of(volume).disable(() -> attached(volume).isPresent());
         Files.deleteIfExists(config);
         DurableFile.syncNames(CONFIGS);
         for (Fstab.Entry entry : entries) {

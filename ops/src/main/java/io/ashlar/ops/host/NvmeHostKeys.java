@@ -8,7 +8,6 @@ import io.ashlar.dataplane.nvme.auth.HostKey;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.HostKeyPages;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.HostKeyRow;
 import io.ashlar.ops.cluster.ClusterAccess;
 import java.util.List;
@@ -18,13 +17,7 @@ import java.util.Optional;
  * Manages the keys of NVMe hosts. Keys are generated and decrypted here, so the metadata group sees
  * them only sealed. Creating and rotating can be repeated, and then return the same key.
  */
-public final class NvmeHostKeys {
-
-    private final ClusterAccess cluster;
-
-    public NvmeHostKeys(ClusterAccess cluster) {
-        this.cluster = cluster;
-    }
+public record NvmeHostKeys(ClusterAccess cluster) {
 
     /** Gives a host a key, unless it has one. */
     public HostKeyRow create(String host, String prefix) {
@@ -69,11 +62,12 @@ public final class NvmeHostKeys {
         SealingKey sealing = HostKey.sealingKey(cluster.tls().map(TlsFiles::directory));
         HostKey key = HostKey.unseal(sealing, row.host(), row.sealed());
         List<String> servers =
-                cluster.ask(new Query.ListServers(), Answer.Servers.class).servers().stream()
+                cluster.listServers().servers().stream()
                         .flatMap(server -> server.nvme().stream())
                         .map(port -> port.address().toString())
                         .toList();
-        return HostKeyFile.of(row, servers, key.tls().text(), key.secret());
+        return new HostKeyFile(
+                row.host(), HostKeysReport.stateOf(row), servers, key.tls().text(), key.secret());
     }
 
     private String generate(String host) {

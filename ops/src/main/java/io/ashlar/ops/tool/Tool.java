@@ -54,12 +54,8 @@ public final class Tool {
      * on.
      */
     public JsonNode json(String... arguments) {
-        String output = run(_ -> {}, arguments);
-        try {
-            return Json.MAPPER.readTree(output.substring(Math.max(0, output.indexOf('{'))));
-        } catch (JacksonException e) {
-            throw new StorageException(ErrorCode.IO, program + " printed no JSON: " + output, e);
-        }
+        String output = run(arguments);
+        return parse(output, output.length());
     }
 
     /**
@@ -69,17 +65,12 @@ public final class Tool {
      * @return the whole output
      */
     public String run(Consumer<String> onLine, String... arguments) {
-        Ended ended =
-                end(
-                        line -> {
-                            onLine.accept(line);
-                            return true;
-                        },
-                        arguments);
-        if (ended.code != 0) {
-            throw ended.failure(program);
-        }
-        return ended.output;
+        return require(
+                line -> {
+                    onLine.accept(line);
+                    return true;
+                },
+                arguments);
     }
 
     /**
@@ -87,28 +78,32 @@ public final class Tool {
      * any length.
      */
     public void jsonLines(Consumer<JsonNode> use, String... arguments) {
-        Ended ended =
-                end(
-                        line -> {
-                            if (!line.startsWith("{") && !line.startsWith("[{")) {
-                                return true;
-                            }
-                            try {
-                                use.accept(
-                                        Json.MAPPER.readTree(
-                                                line.substring(
-                                                        line.indexOf('{'),
-                                                        line.lastIndexOf('}') + 1)));
-                            } catch (JacksonException e) {
-                                throw new StorageException(
-                                        ErrorCode.IO, program + " printed no JSON: " + line, e);
-                            }
-                            return false;
-                        },
-                        arguments);
+        require(
+                line -> {
+                    boolean object = line.startsWith("{") || line.startsWith("[{");
+                    if (object) {
+                        use.accept(parse(line, line.lastIndexOf('}') + 1));
+                    }
+                    return !object;
+                },
+                arguments);
+    }
+
+    /** Parses the text from its first brace up to {@code end}. */
+    private JsonNode parse(String text, int end) {
+        try {
+            return Json.MAPPER.readTree(text.substring(Math.max(0, text.indexOf('{')), end));
+        } catch (JacksonException e) {
+            throw new StorageException(ErrorCode.IO, program + " printed no JSON: " + text, e);
+        }
+    }
+
+    private String require(Predicate<String> onLine, String... arguments) {
+        Ended ended = end(onLine, arguments);
         if (ended.code != 0) {
             throw ended.failure(program);
         }
+        return ended.output;
     }
 
     /** Runs the program, requires exit code 0, and returns its output. */

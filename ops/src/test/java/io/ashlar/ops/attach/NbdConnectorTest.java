@@ -95,8 +95,7 @@ class NbdConnectorTest {
         try (TlsServer server =
                 new TlsServer(root, TlsMode.OPTIONAL, ClientAuthority.NONE, "anonymous db rw")) {
             NbdConnector connector =
-                    NbdConnector.encrypting(
-                            () -> Optional.of(TlsFiles.in(root.resolve("missing"))));
+                    new NbdConnector(() -> Optional.of(TlsFiles.in(root.resolve("missing"))));
 
             refused("cert.pem", () -> connector.probe(List.of(server.address()), "db"));
         }

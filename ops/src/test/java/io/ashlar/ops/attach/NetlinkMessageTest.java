@@ -34,14 +34,13 @@ class NetlinkMessageTest {
     void asksForAFamilyByItsName() {
         assertEquals(
                 "1c0000001c0005000700000000000000" + "03010000" + "08000200" + "6e626400",
-                HEX.formatHex(request(3, Attributes.none().with(2, "nbd")).request()));
+                HEX.formatHex(request(3, Attributes.NONE.with(2, "nbd")).request()));
     }
 
     @Test
     void nestsSocketsAndPadsTexts() {
-        Attributes item = Attributes.none().with(1, Attributes.none().with(1, 9));
-        Attributes all =
-                Attributes.none().with(2, 1L << 33).with(10, "db").with(7, item).with(1, 5);
+        Attributes item = Attributes.NONE.with(1, Attributes.NONE.with(1, 9));
+        Attributes all = Attributes.NONE.with(2, 1L << 33).with(10, "db").with(7, item).with(1, 5);
 
         assertEquals(
                 ("0c000200" + "0000000002000000")
@@ -72,10 +71,10 @@ class NetlinkMessageTest {
     @Test
     void readsWhatItWrites() {
         Attributes written =
-                Attributes.none()
+                Attributes.NONE
                         .with(1, 42)
                         .with(2, "nbd_mc_group")
-                        .with(7, Attributes.none().with(1, Attributes.none().with(2, "in")));
+                        .with(7, Attributes.NONE.with(1, Attributes.NONE.with(2, "in")));
 
         Attributes read =
                 Attributes.parse(ByteBuffer.wrap(written.bytes()).order(ByteOrder.nativeOrder()));

@@ -24,7 +24,7 @@ class FstabTest {
     void addsTheLineThatTheManualExplains() throws IOException {
         String line =
                 new Fstab("")
-                        .with(AttachUnit.name("db"), DEVICE.toString(), DIRECTORY, "ext4")
+                        .with(AttachUnit.of("db").name(), DEVICE.toString(), DIRECTORY, "ext4")
                         .text()
                         .strip();
         assertTrue(
@@ -36,7 +36,7 @@ class FstabTest {
         Path odd = Path.of("/srv/a b\\040$1\n");
         Fstab added =
                 new Fstab(OTHERS.text().strip())
-                        .with(AttachUnit.name("db"), DEVICE.toString(), odd, "xfs");
+                        .with(AttachUnit.of("db").name(), DEVICE.toString(), odd, "xfs");
 
         assertTrue(added.mounts("db", odd));
         assertFalse(added.mounts("db2", DIRECTORY));
@@ -45,7 +45,7 @@ class FstabTest {
 
     @Test
     void refusesASecondUseOfAVolumeOrDirectory() {
-        Fstab added = OTHERS.with(AttachUnit.name("db"), DEVICE.toString(), DIRECTORY, "ext4");
+        Fstab added = OTHERS.with(AttachUnit.of("db").name(), DEVICE.toString(), DIRECTORY, "ext4");
 
         assertThrows(StorageException.class, () -> added.mounts("db", Path.of("/mnt")));
         assertThrows(StorageException.class, () -> added.mounts("logs", DIRECTORY));

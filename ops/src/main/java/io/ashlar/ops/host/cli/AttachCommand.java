@@ -123,7 +123,7 @@ public final class AttachCommand implements Runnable {
                 requireTls.equals(Optional.of(OnOff.OFF))
                         && session.tlsDirectory().flatMap(MachineList::in).isEmpty()
                         && isServedInPlainText();
-        return plain ? NbdConnector.PLAIN : NbdConnector.encrypting(session::tls);
+        return plain ? NbdConnector.PLAIN : new NbdConnector(session::tls);
     }
 
     private boolean isServedInPlainText() {

@@ -7,8 +7,6 @@ import io.ashlar.ops.host.HostKeyFile;
 import io.ashlar.ops.host.HostKeysReport;
 import io.ashlar.ops.host.NvmeHostKeys;
 import io.ashlar.ops.report.DoneReport;
-import io.ashlar.ops.report.Report;
-import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -32,12 +30,12 @@ public record HostKeyCommands(Session session) {
                             description =
                                     "Restricts the host to volumes whose names start with this text, and lets the API tokens for them manage its key.")
                     String prefix) {
-        printFile(keys -> keys.create(host, prefix));
+        printFile(keys().create(host, prefix));
     }
 
     @Command(name = "show", description = "Prints a host's key file, with its newest key.")
     void show(@Parameters(paramLabel = "NQN") String host) {
-        printFile(keys -> keys.get(host));
+        printFile(keys().get(host));
     }
 
     @Command(
@@ -45,13 +43,11 @@ public record HostKeyCommands(Session session) {
             description =
                     "Gives a host a new key, and prints its key file. The old key works until 'confirm'.")
     void rotate(@Parameters(paramLabel = "NQN") String host) {
-        printFile(keys -> {
-            if (keys.get(host).previous().isPresent()) {
-                session.remark(
-                        "No new key was created, because the last rotation is not confirmed yet.");
-            }
-            return keys.rotate(host);
-        });
+        if (keys().get(host).previous().isPresent()) {
+            session.remark(
+                    "No new key was created, because the last rotation is not confirmed yet.");
+        }
+        printFile(keys().rotate(host));
     }
 
     @Command(name = "confirm", description = "Makes a host's newest key its only way to connect.")
@@ -62,10 +58,8 @@ public record HostKeyCommands(Session session) {
                             description =
                                     "Confirms although the host is not known to use the key on all paths.")
                     boolean force) {
-        print(keys -> {
-            keys.confirm(keys.get(host), force);
-            return new DoneReport("confirmed", host);
-        });
+        keys().confirm(keys().get(host), force);
+        session.print(new DoneReport("confirmed", host));
     }
 
     @Command(name = "remove", description = "Removes a host's keys, and closes their connections.")
@@ -76,31 +70,26 @@ public record HostKeyCommands(Session session) {
                             description =
                                     "Removes them although volumes are published to the host.")
                     boolean force) {
-        print(keys -> {
-            keys.remove(host, force);
-            return new DoneReport("removed", host);
-        });
+        keys().remove(host, force);
+        session.print(new DoneReport("removed", host));
     }
 
     @Command(name = "list", description = "Lists the hosts that have keys.")
     void list() {
-        print(keys -> HostKeysReport.of(keys.list()));
+        session.print(HostKeysReport.of(keys().list()));
     }
 
-    private void printFile(Function<NvmeHostKeys, HostKeyRow> action) {
-        print(keys -> {
-            HostKeyRow row = action.apply(keys);
-            HostKeyFile file = keys.file(row);
-            if (!row.confirmed()) {
-                session.remark(
-                        "The servers do not require this key yet. When the host has it, run: ashlar host-key confirm "
-                                + ShellWord.of(row.host()));
-            }
-            return file;
-        });
+    private void printFile(HostKeyRow row) {
+        HostKeyFile file = keys().file(row);
+        if (!row.confirmed()) {
+            session.remark(
+                    "The servers do not require this key yet. When the host has it, run: ashlar host-key confirm "
+                            + ShellWord.of(row.host()));
+        }
+        session.print(file);
     }
 
-    private void print(Function<NvmeHostKeys, Report> action) {
-        session.print(action.apply(new NvmeHostKeys(session)));
+    private NvmeHostKeys keys() {
+        return new NvmeHostKeys(session);
     }
 }

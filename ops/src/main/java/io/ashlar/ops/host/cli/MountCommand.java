@@ -60,7 +60,7 @@ public final class MountCommand implements Runnable {
     @Override
     public void run() {
         ServedExport export =
-                NbdConnector.encrypting(session::tls)
+                new NbdConnector(session::tls)
                         .probe(
                                 servers.isEmpty()
                                         ? AttachCommand.servers(session, volume)

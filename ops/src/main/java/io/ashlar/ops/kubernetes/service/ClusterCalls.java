@@ -28,20 +28,13 @@ import org.slf4j.LoggerFactory;
  * The cluster operations that the CSI driver needs. Thread-safe. Refusals are {@code
  * StorageException}s. A method that changes something returns when the change has taken effect.
  */
-public final class ClusterCalls implements ClusterAccess {
+public record ClusterCalls(MetadataClient metadata, Supplier<Optional<TlsFiles>> tlsFiles)
+        implements ClusterAccess {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterCalls.class);
 
     /** About as long as the timeout of the Kubernetes sidecar that asks for a snapshot. */
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(20);
-
-    private final MetadataClient metadata;
-    private final Supplier<Optional<TlsFiles>> tls;
-
-    public ClusterCalls(MetadataClient metadata, Supplier<Optional<TlsFiles>> tls) {
-        this.metadata = metadata;
-        this.tls = tls;
-    }
 
     @Override
     public Answer ask(Query query) {
@@ -55,7 +48,7 @@ public final class ClusterCalls implements ClusterAccess {
 
     @Override
     public Optional<TlsFiles> tls() {
-        return tls.get();
+        return tlsFiles.get();
     }
 
     /** Lists snapshots page by page. */
@@ -65,7 +58,7 @@ public final class ClusterCalls implements ClusterAccess {
 
     /** Returns the connector for the NBD connections of nodes. */
     public NbdConnector connector() {
-        return NbdConnector.encrypting(tls);
+        return new NbdConnector(tlsFiles);
     }
 
     /** The driver's owner closes the connection. */
@@ -97,7 +90,7 @@ public final class ClusterCalls implements ClusterAccess {
                         /* force= */ false,
                         /* snapshots= */ false,
                         /* keepSnapshots= */ true);
-        new VolumeDeletion(this, tls).run(command, LOG::warn);
+        new VolumeDeletion(this, tlsFiles).run(command, LOG::warn);
     }
 
     /**

@@ -27,7 +27,7 @@ public final class ToolAccess {
         Answer.Servers all = NbdUris.awaitReport(cluster);
         uris = NbdUris.of(all);
         servers = Addresses.of(view, all.servers());
-        connector = NbdConnector.encrypting(cluster::tls);
+        connector = new NbdConnector(cluster::tls);
     }
 
     /** Returns the URI to show to the user. */
