@@ -93,15 +93,16 @@ public final class Driver implements AutoCloseable {
             Path notes,
             Optional<Path> cgroupRoot) {}
 
-    private final Methods methods;
-    private final Optional<Disks> disks;
-    private final List<Runnable> backgroundStops;
-    private Optional<UnixServer> server = Optional.empty();
+    private final ClusterCalls cluster;
+    private final DriverOptions options;
+    private final Methods methods = new Methods();
 
-    private Driver(Methods methods, Optional<Disks> disks, List<Runnable> backgroundStops) {
-        this.backgroundStops = backgroundStops;
-        this.methods = methods;
-        this.disks = disks;
+    /** What {@link #close} runs, in this order. */
+    private final List<Runnable> stops = new ArrayList<>();
+
+    private Driver(ClusterCalls cluster, DriverOptions options) {
+        this.cluster = cluster;
+        this.options = options;
     }
 
     /** The CSI node id of a node that attaches with NBD. Volumes are published to this id. */
@@ -120,55 +121,18 @@ public final class Driver implements AutoCloseable {
             Supplier<MasterKeys> keys,
             Mode mode,
             boolean topology,
-            NodeOptions options,
-            DriverOptions further) {
-        List<Runnable> stops = new ArrayList<>();
+            NodeOptions node,
+            DriverOptions options) {
+        Driver driver = new Driver(cluster, options);
         Zones zones = new Zones(cluster, topology);
-        Methods methods = new Methods();
-        new Identity(mode != Mode.NODE, zones).addTo(methods);
+        new Identity(mode != Mode.NODE, zones).addTo(driver.methods);
         if (mode != Mode.NODE) {
-            OperationLocks locks = new OperationLocks();
-            Claims claims = claims(cluster, keys, locks, further, stops);
-            Sharing sharing = sharing(cluster, further, stops);
-            new Volumes(cluster, zones, keys, locks, claims, sharing).addTo(methods);
-            new Publishing(cluster, locks, sharing, further.kubernetes()).addTo(methods);
-            Snapshots snapshots = new Snapshots(cluster, locks);
-            snapshots.addTo(methods);
-            new GroupSnapshots(cluster, snapshots, locks).addTo(methods);
-            new SnapshotMetadata(cluster).addTo(methods);
-            new Listing(cluster).addTo(methods);
-            new VolumeReplication(cluster, locks).addTo(methods);
-            methods.add(
-                    ControllerGetCapabilitiesRequest.parser(),
-                    _ -> ServiceCapabilities.ofController());
+            driver.startController(zones, keys);
         }
-        Optional<Disks> disks = Optional.empty();
         if (mode != Mode.CONTROLLER) {
-            checkNothingIsAttachedAnotherWay(options);
-            String id =
-                    options.way() == Way.NVME
-                            ? Publishing.nvmeNodeId(options.name())
-                            : nodeId(options.name());
-            disks = Optional.of(disks(cluster, options, id, further.nvmeAuth()));
-            Node.Description description =
-                    new Node.Description(
-                            id,
-                            options.mostVolumes(),
-                            () -> zones.ofNode(options.name(), options.zone()));
-            Trims trims = trims(options, disks.get(), further, stops);
-            Node node = new Node(description, cluster, disks.get(), trims, options.notes());
-            new NodeService(node, options.notes()).addTo(methods);
-            Heartbeats heartbeats =
-                    new Heartbeats(
-                            cluster,
-                            options.name(),
-                            () -> attachedVolumes(options.way(), options.notes()),
-                            node::releaseIfFenced);
-            stops.add(
-                    Thread.ofPlatform().daemon().name("heartbeats").start(heartbeats::repeat)
-                            ::interrupt);
+            driver.startNode(zones, node);
         }
-        return new Driver(methods, disks, stops);
+        return driver;
     }
 
     public Methods methods() {
@@ -177,15 +141,52 @@ public final class Driver implements AutoCloseable {
 
     /** Serves the methods on a socket until the driver is closed. */
     public void listen(Path socket) {
-        server = Optional.of(UnixServer.start(socket, methods));
+        stops.addFirst(UnixServer.start(socket, methods)::close);
     }
 
-    private static Claims claims(
-            ClusterCalls cluster,
-            Supplier<MasterKeys> keys,
-            OperationLocks locks,
-            DriverOptions options,
-            List<Runnable> stops) {
+    private void startController(Zones zones, Supplier<MasterKeys> keys) {
+        OperationLocks locks = new OperationLocks();
+        Claims claims = claims(keys, locks);
+        Sharing sharing = options.shares().map(this::shares).orElse(Sharing.NONE);
+        new Volumes(cluster, zones, keys, locks, claims, sharing).addTo(methods);
+        new Publishing(cluster, locks, sharing, options.kubernetes()).addTo(methods);
+        Snapshots snapshots = new Snapshots(cluster, locks);
+        snapshots.addTo(methods);
+        new GroupSnapshots(cluster, snapshots, locks).addTo(methods);
+        new SnapshotMetadata(cluster).addTo(methods);
+        new Listing(cluster).addTo(methods);
+        new VolumeReplication(cluster, locks).addTo(methods);
+        methods.add(
+                ControllerGetCapabilitiesRequest.parser(), _ -> ServiceCapabilities.ofController());
+    }
+
+    private void startNode(Zones zones, NodeOptions here) {
+        checkNothingIsAttachedAnotherWay(here);
+        String id =
+                here.way() == Way.NVME ? Publishing.nvmeNodeId(here.name()) : nodeId(here.name());
+        Disks disks = disks(here, id);
+        Supplier<List<String>> attached = () -> attachedVolumes(here.way(), here.notes());
+        Trims trims = new Trims(Trims.Host.local(attached, disks), Trims.Timeouts.DEFAULT);
+        options.trimEvery()
+                .map(every -> Trims.times(every, here.name()))
+                .ifPresent(times -> start(Thread.ofVirtual(), "trim", () -> trims.repeat(times)));
+        stops.add(trims::killAll);
+        Node.Description description =
+                new Node.Description(
+                        id, here.mostVolumes(), () -> zones.ofNode(here.name(), here.zone()));
+        Node node = new Node(description, cluster, disks, trims, here.notes());
+        new NodeService(node, here.notes()).addTo(methods);
+        Heartbeats heartbeats =
+                new Heartbeats(cluster, here.name(), attached, node::releaseIfFenced);
+        start(Thread.ofPlatform().daemon(), "heartbeats", heartbeats::repeat);
+        stops.add(disks::close);
+    }
+
+    private void start(Thread.Builder kind, String name, Runnable task) {
+        stops.add(kind.name(name).start(task)::interrupt);
+    }
+
+    private Claims claims(Supplier<MasterKeys> keys, OperationLocks locks) {
         Restores restores =
                 new Restores(cluster, () -> Volumes.newKey(keys), options.restoreWait());
         stops.add(restores::close);
@@ -194,7 +195,7 @@ public final class Driver implements AutoCloseable {
             ClaimMonitor monitor =
                     new ClaimMonitor(
                             cluster, api, restores, locks, options.store(), InstantSource.system());
-            stops.add(Thread.ofVirtual().name("claim-monitor").start(monitor::repeat)::interrupt);
+            start(Thread.ofVirtual(), "claim-monitor", monitor::repeat);
         });
         return new Claims(
                 cluster,
@@ -205,8 +206,7 @@ public final class Driver implements AutoCloseable {
                 new EarlierBackups(cluster, options.restoreWait()));
     }
 
-    private static Disks disks(
-            ClusterCalls cluster, NodeOptions node, String id, NodeKey.Mode authentication) {
+    private Disks disks(NodeOptions node, String id) {
         Function<String, List<HostPort>> servers = volume -> cluster.servers(volume, node.name());
         return switch (node.way()) {
             case KERNEL -> new KernelDisks(servers, cluster.connector());
@@ -222,7 +222,7 @@ public final class Driver implements AutoCloseable {
                                     id,
                                     new NvmeNotes(node.notes()),
                                     new NvmePublications(cluster, id)::addresses,
-                                    new NodeKey(authentication, id, cluster),
+                                    new NodeKey(options.nvmeAuth(), id, cluster),
                                     NvmeDisks.DEVICE_TIMEOUT)
                             .startRepairs();
         };
@@ -236,12 +236,7 @@ public final class Driver implements AutoCloseable {
         };
     }
 
-    private static Sharing sharing(
-            ClusterCalls cluster, DriverOptions options, List<Runnable> stops) {
-        if (options.shares().isEmpty()) {
-            return Sharing.NONE;
-        }
-        DriverOptions.ShareOptions given = options.shares().get();
+    private Sharing shares(DriverOptions.ShareOptions given) {
         ShareStore store = new ShareStore(options.kubernetes().orElseThrow(), given.namespace());
         Shares shares =
                 new Shares(
@@ -250,23 +245,8 @@ public final class Driver implements AutoCloseable {
                         given.podTemplate(),
                         given.trustedNetwork(),
                         InstantSource.system());
-        stops.add(Thread.ofVirtual().name("shares").start(shares::repeat)::interrupt);
+        start(Thread.ofVirtual(), "shares", shares::repeat);
         return shares;
-    }
-
-    private static Trims trims(
-            NodeOptions node, Disks disks, DriverOptions options, List<Runnable> stops) {
-        Trims trims =
-                new Trims(
-                        Trims.Host.local(() -> attachedVolumes(node.way(), node.notes()), disks),
-                        Trims.Timeouts.DEFAULT);
-        options.trimEvery()
-                .ifPresent(every -> {
-                    Runnable task = () -> trims.repeat(Trims.times(every, node.name()));
-                    stops.add(Thread.ofVirtual().name("trim").start(task)::interrupt);
-                    stops.add(trims::killAll);
-                });
-        return trims;
     }
 
     /** The plugin would report such a volume as unstaged, without flushing or detaching it. */
@@ -287,8 +267,6 @@ public final class Driver implements AutoCloseable {
     /** Stops serving. Attached volumes stay attached. */
     @Override
     public void close() {
-        server.ifPresent(UnixServer::close);
-        backgroundStops.forEach(Runnable::run);
-        disks.ifPresent(Disks::close);
+        stops.forEach(Runnable::run);
     }
 }

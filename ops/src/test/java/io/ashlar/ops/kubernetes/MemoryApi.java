@@ -60,7 +60,7 @@ public final class MemoryApi implements Api {
 
     /** The reasons and messages of the events of the objects with this name. */
     public List<String> events(String name) {
-        return list(Kind.EVENT, "", Map.of()).stream()
+        return list(Kind.EVENT, "", Map.of())
                 .filter(event -> event.at("/involvedObject/name").asString().equals(name))
                 .map(event ->
                         event.path("reason").asString() + ": " + event.path("message").asString())
@@ -78,18 +78,16 @@ public final class MemoryApi implements Api {
     }
 
     @Override
-    public synchronized void forEach(
-            Kind kind,
-            String namespace,
-            Map<String, String> selectors,
-            Consumer<ObjectNode> visitor) {
-        all().stream()
+    public synchronized Stream<ObjectNode> list(
+            Kind kind, String namespace, Map<String, String> selectors) {
+        return all().stream()
                 .filter(name ->
                         name.kind() == kind
                                 && (namespace.isEmpty() || name.namespace().equals(namespace)))
                 .flatMap(name -> get(name).stream())
                 .filter(object -> matches(object, selectors))
-                .forEach(visitor);
+                .toList()
+                .stream();
     }
 
     private static boolean matches(JsonNode object, Map<String, String> selectors) {

@@ -99,7 +99,9 @@ public final class ClaimMonitor {
 
     private void discardIfAbandoned(String volume, ClaimName claim) {
         if (kubernetes.claimOf(volume, claim).isEmpty()) {
-            locks.run(volume, () -> restores.discard(volume));
+            try (var _ = locks.lock(volume)) {
+                restores.discard(volume);
+            }
         }
     }
 

@@ -5,7 +5,6 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.grpc.CallFailure;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
@@ -61,7 +60,7 @@ public record Claims(
     public record Prepared(Optional<RestoreSource> restoredFrom, Runnable completion) {}
 
     /** Checks the class's schedules, and restores the volume if its claim asks for that. */
-    public Prepared prepare(String volume, CreateVolumeRequest wanted, VolumePolicy policy) {
+    public Prepared prepare(String volume, CreateVolumeRequest wanted) {
         ClassSchedules planned =
                 ClassSchedules.of(wanted.getParametersMap(), store, () -> new NamedStores(cluster));
         Optional<ClaimName> name = claimName(wanted.getParametersMap());
@@ -70,7 +69,7 @@ public record Claims(
         Optional<RestoreSource> source = claim.flatMap(found -> sourceOf(volume, found, wanted));
         if (source.isPresent()) {
             earlier.forget(volume);
-            restore(volume, name.orElseThrow(), source.get(), planned, wanted, policy);
+            restore(volume, name.orElseThrow(), source.get(), planned, wanted);
         } else {
             restores.discard(volume); // the claim may have been deleted
             claim.filter(found -> wouldStartEmptyUnasked(volume, found, wanted))
@@ -200,8 +199,7 @@ public record Claims(
             ClaimName claim,
             RestoreSource source,
             ClassSchedules planned,
-            CreateVolumeRequest wanted,
-            VolumePolicy policy) {
+            CreateVolumeRequest wanted) {
         BackupStoreAccess from =
                 planned.store()
                         .map(new NamedStores(cluster)::resolve)
@@ -210,17 +208,11 @@ public record Claims(
                                         Status.FAILED_PRECONDITION,
                                         "cannot restore '%s': %s"
                                                 .formatted(source, ClassSchedules.NO_STORE)));
-        long size =
-                Sizes.of(
-                        wanted.getCapacityRange(), Sizes.least(wanted.getVolumeCapabilitiesList()));
-        boolean encrypted = StorageClass.encrypted(wanted.getParametersMap());
+        StorageClass given = StorageClass.of(wanted);
         // The volume of an abandoned restore must stay deletable.
         VolumeSettings settings =
-                VolumeSettings.of(policy)
-                        .with(
-                                StorageClass.settings(
-                                        wanted.getParametersMap(),
-                                        wanted.getModifiableParametersMap()))
+                VolumeSettings.of(given.policy())
+                        .with(given.settings())
                         .only(setting -> setting != VolumeSetting.DELETE_PROTECTION);
         restores.restore(
                 new Restores.Request(
@@ -228,10 +220,10 @@ public record Claims(
                         claim,
                         source,
                         from,
-                        size,
+                        Sizes.of(wanted),
                         settings,
-                        encrypted,
-                        StorageClass.restoresInstantly(wanted.getParametersMap())));
+                        given.encrypted(),
+                        given.restoresInstantly()));
     }
 
     /** Stops the restore of a volume that is to be deleted. */

@@ -121,7 +121,7 @@ record ClassSchedules(
         BackupStoreAccess store =
                 given.orElseThrow(
                         () -> invalid("'%s' is set, but %s".formatted(BACKUP_EVERY, NO_STORE)));
-        if (StorageClass.encrypted(parameters) && store.keySource().isEmpty()) {
+        if (new StorageClass(parameters, Map.of()).encrypted() && store.keySource().isEmpty()) {
             throw invalid(
                     "the backups of encrypted volumes need a key: set the chart's value backup.keySecretName, or --backup-key");
         }

@@ -73,19 +73,13 @@ public record Kubernetes(Api api) {
      */
     public Map<String, Binding> bindings() {
         Map<String, Binding> bindings = new HashMap<>();
-        api.forEach(
-                Kind.PERSISTENT_VOLUME,
-                "",
-                Map.of(),
-                volume -> {
+        api.list(Kind.PERSISTENT_VOLUME, "", Map.of())
+                .forEach(volume -> {
                     Optional<String> handle =
                             PersistentVolumes.handle(volume).filter(id -> !Names.isOfNfsServer(id));
-                    if (handle.isPresent()) {
-                        bindingOf(volume)
-                                .ifPresent(binding ->
-                                        bindings.merge(
-                                                handle.get(), binding, Kubernetes::preferBound));
-                    }
+                    handle.flatMap(_ -> bindingOf(volume))
+                            .ifPresent(found ->
+                                    bindings.merge(handle.get(), found, Kubernetes::preferBound));
                 });
         return bindings;
     }

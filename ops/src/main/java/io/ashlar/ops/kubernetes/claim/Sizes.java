@@ -1,12 +1,11 @@
 package io.ashlar.ops.kubernetes.claim;
 
 import csi.v1.Csi.CapacityRange;
-import csi.v1.Csi.VolumeCapability;
+import csi.v1.Csi.CreateVolumeRequest;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.grpc.CallFailure;
 import io.ashlar.ops.machine.FreeCapacity;
 import io.grpc.Status;
-import java.util.List;
 
 /** Chooses a volume size within a requested capacity range. */
 public final class Sizes {
@@ -23,11 +22,12 @@ public final class Sizes {
 
     private Sizes() {}
 
-    /** The minimum size of a volume with these capabilities. */
-    public static long least(List<VolumeCapability> capabilities) {
+    /** The size of a new volume that is no clone. */
+    public static long of(CreateVolumeRequest request) {
         boolean xfs =
-                capabilities.stream().anyMatch(use -> use.getMount().getFsType().equals("xfs"));
-        return xfs ? MIN_XFS_SIZE : MIN_SIZE;
+                request.getVolumeCapabilitiesList().stream()
+                        .anyMatch(use -> use.getMount().getFsType().equals("xfs"));
+        return of(request.getCapacityRange(), xfs ? MIN_XFS_SIZE : MIN_SIZE);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.ashlar.ops.kubernetes.claim;
 
+import csi.v1.Csi.CreateVolumeRequest;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeSetting;
@@ -15,9 +16,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Turns the parameters of Kubernetes storage classes and volume attributes classes into settings.
+ * The parameters of a Kubernetes storage class and of a volume attributes class.
+ *
+ * @param mutable those of the attributes class, which take precedence
  */
-public final class StorageClass {
+public record StorageClass(Map<String, String> parameters, Map<String, String> mutable) {
 
     private static final String ENCRYPTED = "encrypted";
     private static final String INSTANT_RESTORE = "instantRestore";
@@ -33,62 +36,59 @@ public final class StorageClass {
                     .flatMap(Set::stream)
                     .collect(Collectors.toUnmodifiableSet());
 
-    private StorageClass() {}
+    public static StorageClass of(CreateVolumeRequest request) {
+        return new StorageClass(request.getParametersMap(), request.getModifiableParametersMap());
+    }
 
-    /**
-     * Returns the settings that the classes name. Refuses unknown or invalid parameters.
-     *
-     * @param mutable the parameters of an attributes class, which take precedence
-     */
-    public static VolumeSettings settings(
-            Map<String, String> parameters, Map<String, String> mutable) {
+    /** Returns the settings that the classes name. Refuses unknown or invalid parameters. */
+    public VolumeSettings settings() {
         Requests.known(parameters.keySet(), PARAMETERS);
         if (mutable.containsKey(ENCRYPTED)) {
             throw Requests.invalid(
                     "parameter 'encrypted' cannot be changed; set it in the storage class");
         }
         Requests.known(mutable.keySet(), MUTABLE);
-        boolean _ = restoresInstantly(parameters);
-        Map<String, String> _ = volumeContext(parameters);
+        boolean _ = restoresInstantly();
+        Map<String, String> _ = volumeContext();
         Map<String, String> all = new HashMap<>(parameters);
         all.putAll(mutable);
         VolumeSettings settings =
                 checked(() ->
                         VolumeSettings.from(
                                 setting -> Optional.ofNullable(all.get(setting.parameter()))));
-        if (encrypted(parameters) && settings.isSet(VolumeSetting.COMPRESSION)) {
+        if (encrypted() && settings.isSet(VolumeSetting.COMPRESSION)) {
             throw Requests.invalid("parameters: an encrypted volume cannot be compressed");
         }
         return settings;
     }
 
     /** Returns the policy of a new volume, without a key. */
-    public static VolumePolicy policy(Map<String, String> parameters, Map<String, String> mutable) {
-        return checked(() -> settings(parameters, mutable).applyTo(VolumeSettings.DEFAULT_POLICY));
+    public VolumePolicy policy() {
+        return applyTo(VolumeSettings.DEFAULT_POLICY);
     }
 
-    /** Changes the settings that an attributes class names, and no others. */
-    public static VolumePolicy modified(VolumePolicy policy, Map<String, String> mutable) {
-        return checked(() -> settings(Map.of(), mutable).applyTo(policy));
+    /** Changes the settings that the classes name, and no others. */
+    public VolumePolicy applyTo(VolumePolicy policy) {
+        return checked(() -> settings().applyTo(policy));
     }
 
-    public static boolean encrypted(Map<String, String> parameters) {
-        return flag(parameters, ENCRYPTED);
+    public boolean encrypted() {
+        return flag(ENCRYPTED);
     }
 
     /** Whether a restored claim is bound before its data is copied. */
-    static boolean restoresInstantly(Map<String, String> parameters) {
-        return flag(parameters, INSTANT_RESTORE);
+    boolean restoresInstantly() {
+        return flag(INSTANT_RESTORE);
     }
 
     /** The attributes that Kubernetes stores in the PersistentVolume. */
-    public static Map<String, String> volumeContext(Map<String, String> parameters) {
-        return flag(parameters, PersistentVolumes.FAILOVER)
+    public Map<String, String> volumeContext() {
+        return flag(PersistentVolumes.FAILOVER)
                 ? Map.of(PersistentVolumes.FAILOVER, "true")
                 : Map.of();
     }
 
-    private static boolean flag(Map<String, String> parameters, String name) {
+    private boolean flag(String name) {
         String value = parameters.getOrDefault(name, "false");
         if (!value.equals("true") && !value.equals("false")) {
             throw Requests.invalid(

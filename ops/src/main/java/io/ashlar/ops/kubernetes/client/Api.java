@@ -1,10 +1,8 @@
 package io.ashlar.ops.kubernetes.client;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -16,22 +14,12 @@ public interface Api {
     Optional<ObjectNode> get(Ref object);
 
     /**
-     * Visits objects page by page.
+     * Lists objects. The stream requests each page when it gets there.
      *
      * @param namespace empty for all namespaces
      * @param selectors {@code labelSelector}, {@code fieldSelector}, both or neither
      */
-    void forEach(
-            Kind kind,
-            String namespace,
-            Map<String, String> selectors,
-            Consumer<ObjectNode> visitor);
-
-    default List<ObjectNode> list(Kind kind, String namespace, Map<String, String> selectors) {
-        List<ObjectNode> all = new ArrayList<>();
-        forEach(kind, namespace, selectors, all::add);
-        return all;
-    }
+    Stream<ObjectNode> list(Kind kind, String namespace, Map<String, String> selectors);
 
     static Map<String, String> withLabel(String selector) {
         return Map.of("labelSelector", selector);

@@ -19,7 +19,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import tools.jackson.core.JacksonException;
@@ -48,26 +49,30 @@ public record HttpApi(URI server, Path account) implements Api {
     }
 
     @Override
-    public void forEach(
-            Kind kind,
-            String namespace,
-            Map<String, String> selectors,
-            Consumer<ObjectNode> visitor) {
-        StringBuilder first = new StringBuilder(kind.path(namespace) + "?limit=" + PAGE);
+    public Stream<ObjectNode> list(Kind kind, String namespace, Map<String, String> selectors) {
+        StringBuilder query = new StringBuilder("?limit=" + PAGE);
         selectors.forEach(
-                (name, value) -> first.append("&" + name + "=" + URLEncoder.encode(value, UTF_8)));
-        String next = "";
-        do {
-            JsonNode page =
-                    request(
-                                    "GET",
-                                    first + "&continue=" + URLEncoder.encode(next, UTF_8),
-                                    Optional.empty())
-                            .filter(answer -> answer.has("items"))
-                            .orElseThrow(() -> failure("it does not list " + kind.path(namespace)));
-            page.path("items").forEach(item -> visitor.accept((ObjectNode) item));
-            next = page.at("/metadata/continue").asString("");
-        } while (!next.isEmpty());
+                (name, value) -> query.append("&" + name + "=" + URLEncoder.encode(value, UTF_8)));
+        Function<String, JsonNode> page =
+                token ->
+                        page(
+                                kind.path(namespace),
+                                query + "&continue=" + URLEncoder.encode(token, UTF_8));
+        return Stream.iterate(
+                        page.apply(""),
+                        JsonNode::isObject,
+                        last -> {
+                            String next = last.at("/metadata/continue").asString("");
+                            return next.isEmpty() ? Json.MAPPER.missingNode() : page.apply(next);
+                        })
+                .flatMap(each -> each.path("items").valueStream())
+                .map(ObjectNode.class::cast);
+    }
+
+    private JsonNode page(String path, String query) {
+        return request("GET", path + query, Optional.empty())
+                .filter(answer -> answer.has("items"))
+                .orElseThrow(() -> failure("it does not list " + path));
     }
 
     @Override

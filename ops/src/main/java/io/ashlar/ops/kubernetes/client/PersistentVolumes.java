@@ -2,8 +2,6 @@ package io.ashlar.ops.kubernetes.client;
 
 import io.ashlar.ops.kubernetes.service.Identity;
 import java.math.BigDecimal;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -41,19 +39,8 @@ public final class PersistentVolumes {
         Predicate<JsonNode> matches = volume -> handle(volume).equals(Optional.of(handle));
         return api.get(Kind.PERSISTENT_VOLUME.named("", handle))
                 .filter(matches)
-                .or(() -> {
-                    List<ObjectNode> found = new ArrayList<>();
-                    api.forEach(
-                            Kind.PERSISTENT_VOLUME,
-                            "",
-                            Map.of(),
-                            volume -> {
-                                if (matches.test(volume)) {
-                                    found.add(volume);
-                                }
-                            });
-                    return found.stream().findFirst();
-                });
+                .or(() ->
+                        api.list(Kind.PERSISTENT_VOLUME, "", Map.of()).filter(matches).findFirst());
     }
 
     public static boolean failsOver(JsonNode volume) {

@@ -3,8 +3,6 @@ package io.ashlar.ops.kubernetes.controller;
 import csi.v1.Csi.CreateVolumeRequest;
 import csi.v1.Csi.VolumeContentSource;
 import io.ashlar.common.id.SnapshotName;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
@@ -55,8 +53,7 @@ final class ContentSource {
     }
 
     private static Optional<SnapshotName> parent(ClusterCalls cluster, Origin origin) {
-        VolumeView parent =
-                cluster.ask(new Query.ReadVolume(origin.volume()), Answer.Volume.class).view();
+        VolumeView parent = cluster.volume(origin.volume());
         return parent.snapshots().stream()
                 .filter(row -> row.id().equals(origin.snapshot()))
                 .map(row -> new SnapshotName(parent.volume().name(), row.name()))

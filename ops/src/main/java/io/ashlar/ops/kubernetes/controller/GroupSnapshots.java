@@ -70,11 +70,10 @@ public record GroupSnapshots(ClusterCalls cluster, Snapshots snapshots, Operatio
      */
     private void delete(DeleteVolumeGroupSnapshotRequest which) {
         String id = which.getGroupSnapshotId();
-        locks.run(
-                "@" + id,
-                () ->
-                        members(id, which.getSnapshotIdsList())
-                                .forEach(member -> cluster.delete(member.name())));
+        try (var _ = locks.lock("@" + id)) {
+            members(id, which.getSnapshotIdsList())
+                    .forEach(member -> cluster.delete(member.name()));
+        }
     }
 
     /**

@@ -50,24 +50,21 @@ public record Snapshots(ClusterCalls cluster, OperationLocks locks) {
      *     name; {@code ABORTED} while the request of an interrupted call is still in progress
      */
     List<NamedSnapshot> takeOnce(String name, Set<String> volumes) {
-        return locks.run(
-                "@" + name,
-                () -> {
-                    List<NamedSnapshot> found = NamedSnapshot.named(cluster, name);
-                    if (found.isEmpty()) {
-                        // The request of an interrupted call may have been applied just now.
-                        StorageException.ignoring(
-                                ErrorCode.ALREADY_EXISTS,
-                                () ->
-                                        cluster.take(
-                                                volumes.stream()
-                                                        .map(volume ->
-                                                                new SnapshotName(volume, name))
-                                                        .toList()));
-                        found = NamedSnapshot.named(cluster, name);
-                    }
-                    return checked(name, volumes, found);
-                });
+        try (var _ = locks.lock("@" + name)) {
+            List<NamedSnapshot> found = NamedSnapshot.named(cluster, name);
+            if (found.isEmpty()) {
+                // The request of an interrupted call may have been applied just now.
+                StorageException.ignoring(
+                        ErrorCode.ALREADY_EXISTS,
+                        () ->
+                                cluster.take(
+                                        volumes.stream()
+                                                .map(volume -> new SnapshotName(volume, name))
+                                                .toList()));
+                found = NamedSnapshot.named(cluster, name);
+            }
+            return checked(name, volumes, found);
+        }
     }
 
     private static List<NamedSnapshot> checked(

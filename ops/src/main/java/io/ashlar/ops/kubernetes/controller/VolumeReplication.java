@@ -114,8 +114,8 @@ public record VolumeReplication(ClusterCalls cluster, OperationLocks locks) {
 
     /** No refusal may become FAILED_PRECONDITION, which makes the caller force a promotion. */
     private void change(String volume, Consumer<String> change) {
-        try {
-            locks.run(volume, () -> change.accept(volume));
+        try (var _ = locks.lock(volume)) {
+            change.accept(volume);
         } catch (StorageException e) {
             throw e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.INVALID
                     ? e

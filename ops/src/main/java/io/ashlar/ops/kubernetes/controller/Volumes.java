@@ -14,7 +14,6 @@ import csi.v1.Csi.Topology;
 import csi.v1.Csi.ValidateVolumeCapabilitiesRequest;
 import csi.v1.Csi.ValidateVolumeCapabilitiesResponse;
 import csi.v1.Csi.Volume;
-import csi.v1.Csi.VolumeCapability;
 import csi.v1.Csi.VolumeContentSource;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.crypt.MasterKeys;
@@ -78,67 +77,49 @@ public record Volumes(
 
     private CreateVolumeResponse create(CreateVolumeRequest wanted) {
         String name = Names.of(Requests.required(wanted.getName(), "name"));
-        List<VolumeCapability> uses = Requests.required(wanted.getVolumeCapabilitiesList());
-        uses.forEach(sharing::check);
-        VolumePolicy policy =
-                StorageClass.policy(wanted.getParametersMap(), wanted.getModifiableParametersMap());
+        Requests.required(wanted.getVolumeCapabilitiesList()).forEach(sharing::check);
+        StorageClass given = StorageClass.of(wanted);
+        VolumePolicy policy = given.policy();
         List<Topology> usedFrom =
                 zones.ofVolume(wanted.getAccessibilityRequirements().getRequisiteList());
-        return locks.run(
-                name,
-                () -> {
-                    Claims.Prepared prepared = claims.prepare(name, wanted, policy);
-                    // An interrupted call may have left its snapshot, which has outdated content.
-                    deleteSourceSnapshot(name, wanted.getVolumeContentSource());
-                    Optional<VolumeView> found = find(name);
-                    prepared.restoredFrom()
-                            .ifPresent(backup ->
-                                    Restores.requireRestored(
-                                            found.map(VolumeView::volume), backup));
-                    VolumeView made =
-                            found.map(existing -> compatible(existing, wanted, policy))
-                                    .orElseGet(() -> makeOnce(name, wanted, uses, policy));
-                    complete(name, wanted);
-                    prepared.completion().run();
-                    Volume.Builder volume =
-                            Volume.newBuilder()
-                                    .setCapacityBytes(made.volume().sizeBytes())
-                                    .setVolumeId(name)
-                                    .putAllVolumeContext(
-                                            StorageClass.volumeContext(wanted.getParametersMap()))
-                                    .addAllAccessibleTopology(usedFrom);
-                    if (wanted.hasVolumeContentSource()) {
-                        volume.setContentSource(wanted.getVolumeContentSource());
-                    }
-                    return CreateVolumeResponse.newBuilder().setVolume(volume).build();
-                });
-    }
-
-    private static VolumeSettings settings(CreateVolumeRequest wanted) {
-        return StorageClass.settings(
-                wanted.getParametersMap(), wanted.getModifiableParametersMap());
-    }
-
-    /** Sets what a restore, or an interrupted call of an earlier version, has left out. */
-    private void complete(String name, CreateVolumeRequest wanted) {
-        VolumeSettings rest =
-                settings(wanted).only(setting -> setting.storage() != VolumeSetting.Storage.POLICY);
-        if (!rest.isEmpty()) {
-            change(name, rest);
+        try (var _ = locks.lock(name)) {
+            Claims.Prepared prepared = claims.prepare(name, wanted);
+            // An interrupted call may have left its snapshot, which has outdated content.
+            deleteSourceSnapshot(name, wanted.getVolumeContentSource());
+            Optional<VolumeView> found = find(name);
+            prepared.restoredFrom()
+                    .ifPresent(backup ->
+                            Restores.requireRestored(found.map(VolumeView::volume), backup));
+            VolumeView made =
+                    found.map(existing -> compatible(existing, wanted, policy))
+                            .orElseGet(() -> makeOnce(name, wanted, policy));
+            complete(name, given.settings());
+            prepared.completion().run();
+            Volume.Builder volume =
+                    Volume.newBuilder()
+                            .setCapacityBytes(made.volume().sizeBytes())
+                            .setVolumeId(name)
+                            .putAllVolumeContext(given.volumeContext())
+                            .addAllAccessibleTopology(usedFrom);
+            if (wanted.hasVolumeContentSource()) {
+                volume.setContentSource(wanted.getVolumeContentSource());
+            }
+            return CreateVolumeResponse.newBuilder().setVolume(volume).build();
         }
     }
 
-    private void change(String name, VolumeSettings settings) {
-        new VolumeSettingsChange(cluster, name).run(settings);
+    /** Sets what a restore, or an interrupted call of an earlier version, has left out. */
+    private void complete(String name, VolumeSettings settings) {
+        VolumeSettings rest =
+                settings.only(setting -> setting.storage() != VolumeSetting.Storage.POLICY);
+        if (!rest.isEmpty()) {
+            new VolumeSettingsChange(cluster, name).run(rest);
+        }
     }
 
-    private VolumeView makeOnce(
-            String name,
-            CreateVolumeRequest wanted,
-            List<VolumeCapability> uses,
-            VolumePolicy policy) {
+    private VolumeView makeOnce(String name, CreateVolumeRequest wanted, VolumePolicy policy) {
         try {
-            return make(name, wanted, uses, policy);
+            return make(name, wanted, policy);
         } catch (StorageException e) {
             if (e.code() != ErrorCode.ALREADY_EXISTS) {
                 throw e;
@@ -158,7 +139,7 @@ public record Volumes(
         VolumePolicy kept = existing.volume().policy().withMinCopiesDeferred(false);
         if (!Sizes.fit(wanted.getCapacityRange(), size)
                 || !kept.equals(policy.withKey(kept.key()))
-                || (StorageClass.encrypted(wanted.getParametersMap()) && kept.key().isEmpty())) {
+                || (StorageClass.of(wanted).encrypted() && kept.key().isEmpty())) {
             throw new CallFailure(
                     Status.ALREADY_EXISTS,
                     "volume '%s' exists with %s and %d mirrors%s"
@@ -181,25 +162,18 @@ public record Volumes(
         return existing;
     }
 
-    private VolumeView make(
-            String name,
-            CreateVolumeRequest wanted,
-            List<VolumeCapability> uses,
-            VolumePolicy policy) {
-        boolean encrypted = StorageClass.encrypted(wanted.getParametersMap());
-        CapacityRange range = wanted.getCapacityRange();
+    private VolumeView make(String name, CreateVolumeRequest wanted, VolumePolicy policy) {
+        StorageClass given = StorageClass.of(wanted);
         Optional<String> source = ContentSource.of(wanted);
         if (source.isEmpty()) {
-            long size = Sizes.of(range, Sizes.least(uses));
-            return new VolumeCreation(cluster, settings(wanted), Map.of())
-                    .create(
-                            name,
-                            size,
-                            0,
-                            encrypted ? policy.withKey(Optional.of(newKey(keys))) : policy);
+            long size = Sizes.of(wanted);
+            VolumePolicy keyed =
+                    given.encrypted() ? policy.withKey(Optional.of(newKey(keys))) : policy;
+            return new VolumeCreation(cluster, given.settings(), Map.of())
+                    .create(name, size, 0, keyed);
         }
         if (wanted.getVolumeContentSource().hasSnapshot()) {
-            return copy(name, Names.snapshot(source.get()), range, policy, wanted);
+            return copy(name, Names.snapshot(source.get()), policy, wanted);
         }
         SnapshotName temporary = new SnapshotName(source.get(), Names.ofSource(name));
         try {
@@ -215,7 +189,7 @@ public record Volumes(
                     : e;
         }
         try {
-            return copy(name, temporary, range, policy, wanted);
+            return copy(name, temporary, policy, wanted);
         } finally {
             cluster.delete(temporary);
         }
@@ -245,11 +219,8 @@ public record Volumes(
     }
 
     private VolumeView copy(
-            String name,
-            SnapshotName from,
-            CapacityRange range,
-            VolumePolicy policy,
-            CreateVolumeRequest wanted) {
+            String name, SnapshotName from, VolumePolicy policy, CreateVolumeRequest wanted) {
+        CapacityRange range = wanted.getCapacityRange();
         SnapshotRow row = NamedSnapshot.taken(cluster, from).row();
         long size =
                 range.getRequiredBytes() == 0 ? row.sizeBytes() : Sizes.of(range, row.sizeBytes());
@@ -259,13 +230,13 @@ public record Volumes(
                     "'%s' has a size of %s; a clone cannot be smaller"
                             .formatted(from, new ByteSize(row.sizeBytes())));
         }
-        if (StorageClass.encrypted(wanted.getParametersMap())
+        if (StorageClass.of(wanted).encrypted()
                 && cluster.volumeOrRetained(from.volume()).volume().policy().key().isEmpty()) {
             throw Requests.invalid(
                     "'%s' is not encrypted, so its clone cannot be encrypted".formatted(from));
         }
         Map<String, String> labels = Map.of(ContentSource.LABEL, ContentSource.id(name, from));
-        return new VolumeCreation(cluster, settings(wanted), labels)
+        return new VolumeCreation(cluster, StorageClass.of(wanted).settings(), labels)
                 .createClone(from, name, size, policy);
     }
 
@@ -273,25 +244,23 @@ public record Volumes(
 
     private void delete(DeleteVolumeRequest which) {
         String name = Requests.required(which.getVolumeId(), "volume_id");
-        locks.run(
-                name,
-                () -> {
-                    find(name).ifPresent(view -> checkNotProtected(view.volume()));
-                    sharing.remove(name);
-                    claims.cancelRestore(name);
-                    temporarySnapshots(name).forEach(each -> cluster.delete(each.name()));
-                    try {
-                        claims.delete(name);
-                    } catch (StorageException e) {
-                        // It was protected meanwhile.
-                        if (e.code() == ErrorCode.CONFLICT) {
-                            throw new CallFailure(
-                                    Status.FAILED_PRECONDITION, String.valueOf(e.getMessage()));
-                        } else if (e.code() != ErrorCode.NOT_FOUND) {
-                            throw e;
-                        }
-                    }
-                });
+        try (var _ = locks.lock(name)) {
+            find(name).ifPresent(view -> checkNotProtected(view.volume()));
+            sharing.remove(name);
+            claims.cancelRestore(name);
+            temporarySnapshots(name).forEach(each -> cluster.delete(each.name()));
+            try {
+                claims.delete(name);
+            } catch (StorageException e) {
+                // It was protected meanwhile.
+                if (e.code() == ErrorCode.CONFLICT) {
+                    throw new CallFailure(
+                            Status.FAILED_PRECONDITION, String.valueOf(e.getMessage()));
+                } else if (e.code() != ErrorCode.NOT_FOUND) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** The leader would refuse only the last step, after snapshots were deleted. */
@@ -320,17 +289,11 @@ public record Volumes(
     /** Returns when the volume's coordinator uses the new policy. Mirrors are copied afterwards. */
     private void modify(ControllerModifyVolumeRequest wanted) {
         String name = Requests.required(wanted.getVolumeId(), "volume_id");
-        locks.run(
-                name,
-                () -> {
-                    VolumePolicy _ =
-                            StorageClass.modified(
-                                    cluster.volume(name).volume().policy(),
-                                    wanted.getModifiableParametersMap());
-                    change(
-                            name,
-                            StorageClass.settings(Map.of(), wanted.getModifiableParametersMap()));
-                });
+        try (var _ = locks.lock(name)) {
+            StorageClass given = new StorageClass(Map.of(), wanted.getModifiableParametersMap());
+            VolumePolicy _ = given.applyTo(cluster.volume(name).volume().policy());
+            new VolumeSettingsChange(cluster, name).run(given.settings());
+        }
     }
 
     private ControllerExpandVolumeResponse grow(ControllerExpandVolumeRequest wanted) {
@@ -342,28 +305,26 @@ public record Volumes(
         boolean shared =
                 wanted.hasVolumeCapability()
                         && Sharing.isNeeded(Requests.required(wanted.getVolumeCapability()));
-        return locks.run(
-                name,
-                () -> {
-                    long has = cluster.volume(name).volume().sizeBytes();
-                    long size = range.getRequiredBytes() <= has ? has : Sizes.of(range, has);
-                    if (!Sizes.fit(range, size)) {
-                        throw new CallFailure(
-                                Status.OUT_OF_RANGE,
-                                "volume '%s' has a size of %s and cannot shrink"
-                                        .formatted(name, new ByteSize(has)));
-                    }
-                    // Even if it is unchanged: nodes may not know the size yet.
-                    new VolumeGrowth(cluster, name).run(size, /* reconnect= */ true);
-                    if (shared) {
-                        sharing.grow(name, size);
-                    }
-                    // Also for raw block volumes: a loop device does not follow its file or disk.
-                    return ControllerExpandVolumeResponse.newBuilder()
-                            .setCapacityBytes(size)
-                            .setNodeExpansionRequired(!shared)
-                            .build();
-                });
+        try (var _ = locks.lock(name)) {
+            long has = cluster.volume(name).volume().sizeBytes();
+            long size = range.getRequiredBytes() <= has ? has : Sizes.of(range, has);
+            if (!Sizes.fit(range, size)) {
+                throw new CallFailure(
+                        Status.OUT_OF_RANGE,
+                        "volume '%s' has a size of %s and cannot shrink"
+                                .formatted(name, new ByteSize(has)));
+            }
+            // Even if it is unchanged: nodes may not know the size yet.
+            new VolumeGrowth(cluster, name).run(size, /* reconnect= */ true);
+            if (shared) {
+                sharing.grow(name, size);
+            }
+            // Also for raw block volumes: a loop device does not follow its file or disk.
+            return ControllerExpandVolumeResponse.newBuilder()
+                    .setCapacityBytes(size)
+                    .setNodeExpansionRequired(!shared)
+                    .build();
+        }
     }
 
     private ValidateVolumeCapabilitiesResponse validate(ValidateVolumeCapabilitiesRequest request) {
@@ -393,7 +354,7 @@ public record Volumes(
     /** Why a volume cannot take these mutable parameters; empty if it can. */
     private static Optional<String> problem(VolumePolicy policy, Map<String, String> mutable) {
         try {
-            StorageClass.modified(policy, mutable);
+            new StorageClass(Map.of(), mutable).applyTo(policy);
             return Optional.empty();
         } catch (CallFailure e) {
             return Optional.of(String.valueOf(e.getMessage()));
@@ -401,7 +362,7 @@ public record Volumes(
     }
 
     private GetCapacityResponse capacity(GetCapacityRequest request) {
-        VolumePolicy policy = StorageClass.policy(request.getParametersMap(), Map.of());
+        VolumePolicy policy = new StorageClass(request.getParametersMap(), Map.of()).policy();
         FreeCapacity free =
                 !request.hasAccessibleTopology() || zones.serves(request.getAccessibleTopology())
                         ? FreeCapacity.of(cluster.serverDetails(), policy)

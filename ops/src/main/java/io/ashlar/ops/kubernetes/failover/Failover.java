@@ -12,7 +12,6 @@ import io.ashlar.ops.kubernetes.client.Metadata;
 import io.ashlar.ops.kubernetes.service.ProblemReports;
 import io.ashlar.ops.kubernetes.share.ShareStore;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,24 +71,18 @@ public final class Failover {
     /** {@code now} is a monotonic time in nanoseconds. */
     void poll(long now) {
         attempt(() -> {
-            List<NodeLeases.Lease> current = new ArrayList<>();
-            api.forEach(
-                    Kind.LEASE,
-                    LEASE_NAMESPACE,
-                    Map.of(),
-                    each -> NodeLeases.Lease.of(each).ifPresent(current::add));
+            List<NodeLeases.Lease> current =
+                    api.list(Kind.LEASE, LEASE_NAMESPACE, Map.of())
+                            .flatMap(each -> NodeLeases.Lease.of(each).stream())
+                            .toList();
             leases.observe(current, now);
             examinedAt.values().removeIf(at -> now - at >= RECHECK.toNanos());
             for (NodeLeases.Lease lease : leases.expired()) {
                 if (!examinedAt.containsKey(lease)) {
-                    attempt(() ->
-                            api.get(Kind.NODE.named("", lease.node()))
-                                    .ifPresentOrElse(
-                                            node -> examine(node, lease, now),
-                                            () -> problems.clear(lease.node())));
+                    attempt(() -> examine(lease, now));
                 }
             }
-            List<ObjectNode> marked = api.list(Kind.NODE, "", Api.withLabel(LostNode.KEY));
+            List<ObjectNode> marked = api.list(Kind.NODE, "", Api.withLabel(LostNode.KEY)).toList();
             marked.forEach(node -> attempt(() -> advance(node)));
             reports.send(
                     problems.retain(
@@ -102,8 +95,13 @@ public final class Failover {
     }
 
     /** Stores a plan if a node that Kubernetes has lost is lost to Ashlar too. */
-    private void examine(ObjectNode node, NodeLeases.Lease lease, long now) {
+    private void examine(NodeLeases.Lease lease, long now) {
         String name = lease.node();
+        ObjectNode node = api.get(Kind.NODE.named("", name)).orElse(null);
+        if (node == null) {
+            problems.clear(name);
+            return;
+        }
         if (Plan.of(node).isPresent()) {
             return;
         }

@@ -31,7 +31,7 @@ record PlanExecution(Api api, Fencing fencing) {
     Optional<String> run(String node, Plan plan) {
         // A kubelet can write its node's annotations, and must not reach the pods of other nodes.
         Set<String> present =
-                api.list(Kind.POD, "", Api.withField("spec.nodeName=" + node)).stream()
+                api.list(Kind.POD, "", Api.withField("spec.nodeName=" + node))
                         .map(Metadata::uid)
                         .collect(Collectors.toSet());
         List<Plan.Pod> pods =

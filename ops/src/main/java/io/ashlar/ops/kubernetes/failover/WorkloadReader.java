@@ -39,7 +39,7 @@ record WorkloadReader(Api api, String namespace) {
     Workloads read(JsonNode node) {
         String name = Metadata.name(node);
         List<Workloads.Pod> pods =
-                api.list(Kind.POD, "", Api.withField("spec.nodeName=" + name)).stream()
+                api.list(Kind.POD, "", Api.withField("spec.nodeName=" + name))
                         .filter(pod -> !hasEnded(pod))
                         .map(this::pod)
                         .filter(pod -> pod.wanted() || !pod.volumes().isEmpty())

@@ -52,11 +52,9 @@ record SpareDirectories(Path parent) {
         }
     }
 
-    private boolean exist() {
-        return Files.isDirectory(parent, LinkOption.NOFOLLOW_LINKS);
-    }
-
     private List<Path> list() throws IOException {
-        return exist() ? FileTree.list(parent) : List.of();
+        return Files.isDirectory(parent, LinkOption.NOFOLLOW_LINKS)
+                ? FileTree.list(parent)
+                : List.of();
     }
 }

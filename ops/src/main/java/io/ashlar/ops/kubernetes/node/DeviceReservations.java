@@ -20,17 +20,11 @@ import java.util.regex.Pattern;
  * process. For it, the read-only loop device holds the device open, until no target path has the
  * node of either. All state is in the kernel. Thread-safe.
  */
-final class DeviceReservations {
+record DeviceReservations(Disks disks) {
 
     /** The path lacks {@code /dev} once the container that created the loop device has ended. */
     private static final Pattern REMOVED_DISK =
             Pattern.compile("(?:/dev)?/(nvme\\d+n\\d+) \\(deleted\\)");
-
-    private final Disks disks;
-
-    DeviceReservations(Disks disks) {
-        this.disks = disks;
-    }
 
     /** Runs an action during which the path of a volume's device cannot name another volume. */
     void during(String volume, Path device, Runnable action) {

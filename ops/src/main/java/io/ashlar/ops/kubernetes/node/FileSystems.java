@@ -2,12 +2,14 @@ package io.ashlar.ops.kubernetes.node;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.file.FileTree;
 import io.ashlar.ops.host.DiskContent;
 import io.ashlar.ops.tool.Tool;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,7 +136,9 @@ final class FileSystems {
             bindDirectory(from, at, readOnly);
         } else {
             Optional.ofNullable(at.getParent()).ifPresent(FileSystems::directory);
-            file(at);
+            if (!Files.exists(at)) {
+                access(at, () -> Files.createFile(at));
+            }
             bindExisting(from, at, readOnly);
         }
     }
@@ -180,15 +184,20 @@ final class FileSystems {
         access(at, () -> Files.createDirectories(at));
     }
 
-    private static void file(Path at) {
-        if (!Files.exists(at)) {
-            access(at, () -> Files.createFile(at));
-        }
-    }
-
     /** A call that reads or changes files. */
     interface FileCall<T> {
         T run() throws IOException;
+    }
+
+    /** Lists a directory of the kernel or of the plugin; empty if it does not exist. */
+    static List<Path> entries(Path directory) {
+        try {
+            return FileTree.list(directory);
+        } catch (NoSuchFileException _) {
+            return List.of();
+        } catch (IOException e) {
+            throw failure(directory, e);
+        }
     }
 
     /** Runs a call, and reports its error as a {@link #failure} of this path. */

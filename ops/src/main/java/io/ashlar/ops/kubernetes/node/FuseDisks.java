@@ -11,14 +11,12 @@ import io.ashlar.ops.attach.Relay;
 import io.ashlar.ops.kubernetes.publish.Publishing;
 import io.ashlar.ops.tool.Tool;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -59,33 +57,19 @@ public final class FuseDisks implements Disks {
         this.directory = directory;
         this.cgroups = cgroups;
         this.servers = servers;
-        exports(directory).forEach(this::takeOver);
+        volumes(directory).forEach(this::takeOver);
     }
 
     /** The names of the volumes whose state is under this directory. */
     public static Stream<String> volumes(Path directory) {
-        return exports(directory).keySet().stream()
+        return FileSystems.entries(directory).stream()
+                .filter(stateDir -> Files.exists(stateDir.resolve("export")))
                 .map(stateDir -> stateDir.getFileName().toString());
     }
 
-    /** The export names by their volumes' state directories. */
-    private static Map<Path, String> exports(Path directory) {
-        Map<Path, String> exports = new TreeMap<>();
-        if (Files.isDirectory(directory)) {
-            try (DirectoryStream<Path> all =
-                    Files.newDirectoryStream(directory, Files::isDirectory)) {
-                for (Path stateDir : all) {
-                    read(stateDir, "export").ifPresent(export -> exports.put(stateDir, export));
-                }
-            } catch (IOException e) {
-                throw FileSystems.failure(directory, e);
-            }
-        }
-        return exports;
-    }
-
-    private void takeOver(Path stateDir, String export) {
-        String volume = stateDir.getFileName().toString();
+    private void takeOver(String volume) {
+        Path stateDir = directory.resolve(volume);
+        String export = read(stateDir, "export").orElseThrow();
         Relay.Target target = new Relay.Target(export, volumeId(stateDir));
         relays.put(
                 volume,

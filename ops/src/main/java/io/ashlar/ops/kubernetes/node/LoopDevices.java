@@ -2,10 +2,8 @@ package io.ashlar.ops.kubernetes.node;
 
 import io.ashlar.ops.tool.Tool;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,13 +66,9 @@ final class LoopDevices {
     }
 
     private static List<Path> readOnlyDevices() {
-        List<Path> devices = new ArrayList<>();
-        try (DirectoryStream<Path> loops = Files.newDirectoryStream(SYSFS, "loop*")) {
-            loops.forEach(loop -> devices.add(Path.of("/dev").resolve(loop.getFileName())));
-        } catch (IOException e) {
-            throw FileSystems.failure(SYSFS, e);
-        }
-        return devices.stream()
+        return FileSystems.entries(SYSFS).stream()
+                .filter(disk -> disk.getFileName().toString().startsWith("loop"))
+                .map(loop -> Path.of("/dev").resolve(loop.getFileName()))
                 .filter(device -> attribute(device, "ro").equals(Optional.of("1")))
                 .toList();
     }

@@ -2,13 +2,13 @@ package io.ashlar.ops.kubernetes.node;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.ops.fstab.Fstab;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** The mount table of this process, parsed from mountinfo (see proc(5)). */
 record MountTable(List<Mounted> rows) {
@@ -34,7 +34,6 @@ record MountTable(List<Mounted> rows) {
     }
 
     private static final Path TABLE = Path.of("/proc/self/mountinfo");
-    private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{3})");
 
     /** Copies the list. */
     MountTable {
@@ -60,24 +59,21 @@ record MountTable(List<Mounted> rows) {
         String[] fields = line.split(" ", -1);
         int dash = Arrays.asList(fields).indexOf("-");
         return new Mounted(
-                Path.of(unescape(fields[4])),
-                unescape(fields[3]),
+                Path.of(Fstab.unescape(fields[4])),
+                Fstab.unescape(fields[3]),
                 Arrays.asList(fields[5].split(",", -1)).contains("ro"),
                 fields[dash + 1],
-                unescape(fields[dash + 2]));
-    }
-
-    /** Decodes octal escapes, which mountinfo uses for white space. */
-    private static String unescape(String field) {
-        return OCTAL.matcher(field)
-                .replaceAll(found ->
-                        java.util.regex.Matcher.quoteReplacement(
-                                Character.toString(Integer.parseInt(found.group(1), 8))));
+                Fstab.unescape(fields[dash + 2]));
     }
 
     /** The topmost mount at a path. */
     Optional<Mounted> at(Path path) {
         return rows.stream().filter(row -> row.at().equals(path)).reduce((_, later) -> later);
+    }
+
+    /** Whether the topmost mount at a path is one of this device. */
+    boolean has(Path device, Path path) {
+        return at(path).filter(mount -> mount.isOf(device)).isPresent();
     }
 
     /** Whether a device's node is bind-mounted, even if the device has been removed since. */

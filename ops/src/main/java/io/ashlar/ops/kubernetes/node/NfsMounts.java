@@ -66,20 +66,17 @@ final class NfsMounts {
 
     void stage(NodeStageVolumeRequest request) {
         String volume = Requests.required(request.getVolumeId(), "volume_id");
-        Path staging =
-                Path.of(Requests.required(request.getStagingTargetPath(), "staging_target_path"));
+        Path staging = Requests.path(request.getStagingTargetPath(), "staging_target_path");
         List<String> flags =
                 Requests.required(request.getVolumeCapability()).getMount().getMountFlagsList();
         String address =
                 Share.normalize(request.getPublishContextMap().getOrDefault(NfsServer.ADDRESS, ""));
-        locks.run(
-                volume,
-                () -> {
-                    if (!isMounted(staging)) {
-                        FileSystems.directory(staging);
-                        mount(volume, address, staging, MountOptions.ofClient(flags, address));
-                    }
-                });
+        try (var _ = locks.lock(volume)) {
+            if (!isMounted(staging)) {
+                FileSystems.directory(staging);
+                mount(volume, address, staging, MountOptions.ofClient(flags, address));
+            }
+        }
     }
 
     /**
@@ -131,37 +128,32 @@ final class NfsMounts {
 
     void publish(NodePublishVolumeRequest request) {
         String volume = Requests.required(request.getVolumeId(), "volume_id");
-        Path target = Path.of(Requests.required(request.getTargetPath(), "target_path"));
+        Path target = Requests.path(request.getTargetPath(), "target_path");
         boolean readOnly =
                 request.getReadonly()
                         || Requests.readOnly(Requests.required(request.getVolumeCapability()));
         Path staging = Path.of(request.getStagingTargetPath());
-        locks.run(
-                volume,
-                () -> {
-                    if (!isMounted(staging)) {
-                        throw Node.notStaged(volume);
-                    }
-                    if (!isMounted(target)) {
-                        FileSystems.bindDirectory(staging, target, readOnly);
-                    } else if (readOnly && !MountTable.read().at(target).orElseThrow().readOnly()) {
-                        throw new CallFailure(
-                                Status.ALREADY_EXISTS,
-                                target + " is already mounted with another mode");
-                    }
-                });
+        try (var _ = locks.lock(volume)) {
+            if (!isMounted(staging)) {
+                throw Node.notStaged(volume);
+            }
+            if (!isMounted(target)) {
+                FileSystems.bindDirectory(staging, target, readOnly);
+            } else if (readOnly && !MountTable.read().at(target).orElseThrow().readOnly()) {
+                throw new CallFailure(
+                        Status.ALREADY_EXISTS, target + " is already mounted with another mode");
+            }
+        }
     }
 
     /** Unstages or unpublishes. No data is lost, because NFS flushes a file when it is closed. */
     void unmount(String volume, Path path) {
-        locks.run(
-                volume,
-                () -> {
-                    if (isMounted(path)) {
-                        unmount(path);
-                    }
-                    FileSystems.clear(path);
-                });
+        try (var _ = locks.lock(volume)) {
+            if (isMounted(path)) {
+                unmount(path);
+            }
+            FileSystems.clear(path);
+        }
     }
 
     private static void unmount(Path path) {

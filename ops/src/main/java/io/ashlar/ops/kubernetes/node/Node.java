@@ -36,7 +36,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -109,8 +108,7 @@ public final class Node {
 
     void stage(NodeStageVolumeRequest request) {
         String volume = volume(request.getVolumeId());
-        Path staging =
-                Path.of(Requests.required(request.getStagingTargetPath(), "staging_target_path"));
+        Path staging = Requests.path(request.getStagingTargetPath(), "staging_target_path");
         VolumeCapability capability = Requests.required(request.getVolumeCapability());
         VolumeRow row = row(volume);
         String export = request.getPublishContextMap().getOrDefault(Publishing.EXPORT, "");
@@ -122,35 +120,30 @@ public final class Node {
         boolean readOnly =
                 Requests.readOnly(capability)
                         || publication(row, export).filter(Publication::readOnly).isPresent();
-        locks.run(
-                volume,
-                () -> {
-                    boolean fresh = disks.find(volume).isEmpty();
-                    Path device =
-                            attached(
-                                    row, export, request.getPublishContextMap(), readOnly, staging);
-                    FirstFormat first =
-                            new FirstFormat(cluster, row, () -> hasData(volume, export));
-                    try {
-                        if (capability.hasMount()) {
-                            reservations.during(
-                                    volume,
-                                    device,
-                                    () -> mount(device, staging, capability, readOnly, first));
-                            if (!Names.isOfNfsServer(request.getVolumeId())) {
-                                showOnlyExport(device, staging, readOnly);
-                            }
-                        }
-                        if (!readOnly) {
-                            first.end();
-                        }
-                    } catch (StorageException | CallFailure e) {
-                        if (fresh) {
-                            undoStaging(volume, device, staging);
-                        }
-                        throw e;
+        try (var _ = locks.lock(volume)) {
+            boolean fresh = disks.find(volume).isEmpty();
+            Path device = attached(row, export, request.getPublishContextMap(), readOnly, staging);
+            FirstFormat first = new FirstFormat(cluster, row, () -> hasData(volume, export));
+            try {
+                if (capability.hasMount()) {
+                    reservations.during(
+                            volume,
+                            device,
+                            () -> mount(device, staging, capability, readOnly, first));
+                    if (!Names.isOfNfsServer(request.getVolumeId())) {
+                        showOnlyExport(device, staging, readOnly);
                     }
-                });
+                }
+                if (!readOnly) {
+                    first.end();
+                }
+            } catch (StorageException | CallFailure e) {
+                if (fresh) {
+                    undoStaging(volume, device, staging);
+                }
+                throw e;
+            }
+        }
     }
 
     /** Asks over NBD however the volume is attached, because a device does not show its holes. */
@@ -167,7 +160,7 @@ public final class Node {
     /** The kubelet does not unstage a volume whose staging has failed, so its device would stay. */
     private void undoStaging(String volume, Path device, Path staging) {
         try {
-            if (MountTable.read().at(staging).filter(mount -> mount.isOf(device)).isPresent()) {
+            if (MountTable.read().has(device, staging)) {
                 FileSystems.clear(staging);
             }
             disks.detach(volume);
@@ -188,7 +181,7 @@ public final class Node {
         if (disk.filter(has -> has.isOf(row) && has.export().equals(export)).isPresent()) {
             return disk.get().device();
         }
-        disk.ifPresent(old -> detachRevoked(volume, old));
+        disk.ifPresent(old -> detachRevoked(volume, old, _ -> true));
         released.find(volume)
                 .map(device -> MountTable.read().fileSystemsOf(device))
                 .filter(mountPoints -> mountPoints.contains(staging))
@@ -201,10 +194,6 @@ public final class Node {
     }
 
     /** Detaches the device of a revoked publication. Its writes no longer reach the volume. */
-    private void detachRevoked(String volume, Disk old) {
-        detachRevoked(volume, old, _ -> true);
-    }
-
     private void detachRevoked(String volume, Disk old, Predicate<Path> unmounted) {
         // The mount of a device node keeps its reservation, until its workload has ended.
         List<Path> mountPoints =
@@ -244,27 +233,25 @@ public final class Node {
             return;
         }
         LOG.warn("this node is fenced from volume '{}'; detaching it", volume);
-        unmounting(
-                volume,
-                _ -> {
-                    if (disks.find(volume).equals(disk)) {
-                        // A container that restarts must find its failed file system, and not
-                        // an empty directory of the node.
-                        List<Path> fileSystems =
-                                MountTable.read().fileSystemsOf(disk.get().device());
-                        detachRevoked(volume, disk.get(), at -> !fileSystems.contains(at));
-                        if (!disks.removesDevices()) {
-                            released.add(volume, disk.get().device());
-                        }
-                    }
-                });
+        try (var _ = locks.lock(volume);
+                var _ = trims.pause(volume)) {
+            if (disks.find(volume).equals(disk)) {
+                // A container that restarts must find its failed file system, and not
+                // an empty directory of the node.
+                List<Path> fileSystems = MountTable.read().fileSystemsOf(disk.get().device());
+                detachRevoked(volume, disk.get(), at -> !fileSystems.contains(at));
+                if (!disks.removesDevices()) {
+                    released.add(volume, disk.get().device());
+                }
+            }
+        }
     }
 
     /** Detaches the volume if this node is fenced, so that blocked requests fail. */
     private void detachIfFenced(String volume) {
         disks.find(volume)
                 .filter(disk -> fenced(volume, disk))
-                .ifPresent(disk -> detachRevoked(volume, disk));
+                .ifPresent(disk -> detachRevoked(volume, disk, _ -> true));
     }
 
     /**
@@ -331,45 +318,31 @@ public final class Node {
                 .ifPresent(mount -> FileSystems.grow(device, mount.at(), mount.fsType()));
     }
 
-    /** Runs a call that unmounts a volume, while no trim keeps it busy. */
-    private void unmounting(String volume, Consumer<Trims.Pause> call) {
-        locks.run(
-                volume,
-                () -> {
-                    try (Trims.Pause pause = trims.pause(volume)) {
-                        call.accept(pause);
-                    }
-                });
-    }
-
     void unstage(NodeUnstageVolumeRequest request) {
         String volume = volume(request.getVolumeId());
-        Path staging =
-                Path.of(Requests.required(request.getStagingTargetPath(), "staging_target_path"));
-        unmounting(
-                volume,
-                pause -> {
-                    detachIfFenced(volume);
-                    Optional<Disk> disk = disks.find(volume);
-                    disk.ifPresent(existing -> sync(volume, existing.device(), staging));
-                    pause.release(staging);
-                    FileSystems.clear(staging);
-                    if (disk.isPresent()) {
-                        List<Path> users = mountPoints(disk.get().device());
-                        if (!users.isEmpty()) {
-                            throw new CallFailure(
-                                    Status.FAILED_PRECONDITION,
-                                    "volume '%s' is still published at %s"
-                                            .formatted(volume, users));
-                        }
-                        detach(volume, disk.get());
-                    } else {
-                        disks.detach(volume); // clean up after a failed attach
-                    }
-                    reservations.releaseUnused();
-                    knownLost.remove(volume);
-                    released.remove(volume);
-                });
+        Path staging = Requests.path(request.getStagingTargetPath(), "staging_target_path");
+        try (var _ = locks.lock(volume);
+                Trims.Pause pause = trims.pause(volume)) {
+            detachIfFenced(volume);
+            Optional<Disk> disk = disks.find(volume);
+            disk.ifPresent(existing -> sync(volume, existing.device(), staging));
+            pause.release(staging);
+            FileSystems.clear(staging);
+            if (disk.isPresent()) {
+                List<Path> users = mountPoints(disk.get().device());
+                if (!users.isEmpty()) {
+                    throw new CallFailure(
+                            Status.FAILED_PRECONDITION,
+                            "volume '%s' is still published at %s".formatted(volume, users));
+                }
+                detach(volume, disk.get());
+            } else {
+                disks.detach(volume); // clean up after a failed attach
+            }
+            reservations.releaseUnused();
+            knownLost.remove(volume);
+            released.remove(volume);
+        }
     }
 
     /**
@@ -379,10 +352,7 @@ public final class Node {
      */
     private void sync(String volume, Path device, Path staging) {
         try {
-            if (MountTable.read()
-                    .at(staging)
-                    .filter(existing -> existing.isOf(device))
-                    .isPresent()) {
+            if (MountTable.read().has(device, staging)) {
                 FileSystems.sync(staging);
             }
             FileSystems.syncDevice(device);
@@ -401,7 +371,7 @@ public final class Node {
 
     void publish(NodePublishVolumeRequest request) {
         String volume = volume(request.getVolumeId());
-        Path target = Path.of(Requests.required(request.getTargetPath(), "target_path"));
+        Path target = Requests.path(request.getTargetPath(), "target_path");
         VolumeCapability capability = Requests.required(request.getVolumeCapability());
         if (request.getStagingTargetPath().isEmpty()) {
             throw new CallFailure(
@@ -409,15 +379,11 @@ public final class Node {
         }
         Path staging = Path.of(request.getStagingTargetPath());
 
-        locks.run(
-                volume,
-                () -> {
-                    Path device = staged(volume);
-                    reservations.during(
-                            volume,
-                            device,
-                            () -> bind(request, capability, device, staging, target));
-                });
+        try (var _ = locks.lock(volume)) {
+            Path device = staged(volume);
+            reservations.during(
+                    volume, device, () -> bind(request, capability, device, staging, target));
+        }
     }
 
     private void bind(
@@ -440,7 +406,7 @@ public final class Node {
         checkExclusive(device, staging, capability);
         if (block) {
             reservations.bindNode(volume(request.getVolumeId()), device, exposed, target, readOnly);
-        } else if (mounts.at(staging).filter(mount -> mount.isOf(device)).isPresent()) {
+        } else if (mounts.has(device, staging)) {
             FileSystems.bind(staging, target, readOnly);
         } else {
             throw notStaged(request.getVolumeId());
@@ -483,22 +449,21 @@ public final class Node {
 
     void unpublish(NodeUnpublishVolumeRequest request) {
         String volume = volume(request.getVolumeId());
-        Path target = Path.of(Requests.required(request.getTargetPath(), "target_path"));
-        unmounting(
-                volume,
-                pause -> {
-                    detachIfFenced(volume);
-                    pause.release(target);
-                    FileSystems.clear(target);
-                    reservations.releaseUnused();
-                });
+        Path target = Requests.path(request.getTargetPath(), "target_path");
+        try (var _ = locks.lock(volume);
+                Trims.Pause pause = trims.pause(volume)) {
+            detachIfFenced(volume);
+            pause.release(target);
+            FileSystems.clear(target);
+            reservations.releaseUnused();
+        }
     }
 
     // ---- statistics and expansion ----
 
     NodeGetVolumeStatsResponse stats(NodeGetVolumeStatsRequest request) {
         String volume = volume(request.getVolumeId());
-        Path path = Path.of(Requests.required(request.getVolumePath(), "volume_path"));
+        Path path = Requests.path(request.getVolumePath(), "volume_path");
         if (disks.isLost(volume)) {
             return Usage.response(
                     Usage.ofSize(0),
@@ -525,18 +490,16 @@ public final class Node {
 
     NodeExpandVolumeResponse expand(NodeExpandVolumeRequest request) {
         String volume = volume(request.getVolumeId());
-        Path path = Path.of(Requests.required(request.getVolumePath(), "volume_path"));
-        return locks.run(
-                volume,
-                () -> {
-                    long bytes = row(volume).sizeBytes();
-                    Disk disk = at(volume, path);
-                    if (Usage.size(disk.device()) < bytes) {
-                        disks.grow(volume, bytes);
-                    }
-                    LoopDevices.findReadOnlyOver(disk.device()).ifPresent(LoopDevices::grow);
-                    growFileSystem(disk.device());
-                    return NodeExpandVolumeResponse.newBuilder().setCapacityBytes(bytes).build();
-                });
+        Path path = Requests.path(request.getVolumePath(), "volume_path");
+        try (var _ = locks.lock(volume)) {
+            long bytes = row(volume).sizeBytes();
+            Disk disk = at(volume, path);
+            if (Usage.size(disk.device()) < bytes) {
+                disks.grow(volume, bytes);
+            }
+            LoopDevices.findReadOnlyOver(disk.device()).ifPresent(LoopDevices::grow);
+            growFileSystem(disk.device());
+            return NodeExpandVolumeResponse.newBuilder().setCapacityBytes(bytes).build();
+        }
     }
 }

@@ -6,14 +6,12 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.file.FileTree;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.ops.attach.NvmeDevice;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.Socket;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -191,7 +189,7 @@ public record NvmeHost(Path root, Control control) {
 
     /** The controllers of all hosts, for the subsystems whose NQNs match. */
     List<Controller> controllers(Predicate<String> subsystem) {
-        return entries(root.resolve("sys/class/nvme")).stream()
+        return FileSystems.entries(root.resolve("sys/class/nvme")).stream()
                 .filter(each -> subsystem.test(attribute(each, "subsysnqn")))
                 .flatMap(each -> controller(each).stream())
                 .toList();
@@ -209,12 +207,13 @@ public record NvmeHost(Path root, Control control) {
                         attribute(directory, "hostnqn"),
                         new HostPort(address.group(1), Integer.parseInt(address.group(2))),
                         attribute(directory, "state").equals("live"),
-                        entries(directory).stream().anyMatch(each -> isNamed(each, PATH))));
+                        FileSystems.entries(directory).stream()
+                                .anyMatch(each -> isNamed(each, PATH))));
     }
 
     /** The block device of a namespace. */
     Optional<Path> device(UUID uuid) {
-        return entries(root.resolve("sys/block")).stream()
+        return FileSystems.entries(root.resolve("sys/block")).stream()
                 .filter(each -> isNamed(each, DISK))
                 .filter(each -> attribute(each, "uuid").equals(uuid.toString()))
                 .map(each -> root.resolve("dev").resolve(each.getFileName()))
@@ -229,16 +228,6 @@ public record NvmeHost(Path root, Control control) {
 
     private static boolean isNamed(Path file, Pattern name) {
         return name.matcher(file.getFileName().toString()).matches();
-    }
-
-    private static List<Path> entries(Path directory) {
-        try {
-            return FileTree.list(directory);
-        } catch (NoSuchFileException _) {
-            return List.of();
-        } catch (IOException e) {
-            throw FileSystems.failure(directory, e);
-        }
     }
 
     /** Reads an attribute; empty if it does not exist. */

@@ -1,6 +1,5 @@
 package io.ashlar.ops.kubernetes.node;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -17,12 +16,8 @@ record ReleasedDevices(Path directory) {
 
     void add(String volume, Path device) {
         remove(volume);
-        try {
-            Files.createDirectories(directory);
-            Files.createSymbolicLink(link(volume), device);
-        } catch (IOException e) {
-            throw FileSystems.failure(link(volume), e);
-        }
+        FileSystems.directory(directory);
+        FileSystems.access(link(volume), () -> Files.createSymbolicLink(link(volume), device));
     }
 
     Optional<Path> find(String volume) {

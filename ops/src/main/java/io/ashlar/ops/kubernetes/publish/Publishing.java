@@ -61,11 +61,12 @@ public record Publishing(
     }
 
     public void addTo(Methods methods) {
-        methods.add(ControllerPublishVolumeRequest.parser(), this::publish);
+        methods.add(ControllerPublishVolumeRequest.parser(), call -> response(publish(call)));
         methods.addAction(ControllerUnpublishVolumeRequest.parser(), this::unpublish);
     }
 
-    private ControllerPublishVolumeResponse publish(ControllerPublishVolumeRequest wanted) {
+    /** Returns the publish context. */
+    private Map<String, String> publish(ControllerPublishVolumeRequest wanted) {
         String volume = Names.volumeOf(Requests.required(wanted.getVolumeId(), "volume_id"));
         String node = Requests.required(wanted.getNodeId(), "node_id");
         VolumeCapability use = Requests.required(wanted.getVolumeCapability());
@@ -78,31 +79,30 @@ public record Publishing(
                                         "'" + node + "' is not a node id of this driver"));
         sharing.check(use);
         if (Sharing.isNeeded(use)) {
-            return locks.run(
-                    volume + "/" + name,
-                    () -> response(sharing.publish(volume, name, node, use.getMount(), readOnly)));
+            try (var _ = locks.lock(volume + "/" + name)) {
+                return sharing.publish(volume, name, node, use.getMount(), readOnly);
+            }
         }
-        Supplier<ControllerPublishVolumeResponse> direct =
+        Supplier<Map<String, String>> direct =
                 () -> publishDirectly(volume, node, name, use, readOnly);
-        return locks.run(
-                volume,
-                Names.isOfNfsServer(wanted.getVolumeId())
-                        ? direct
-                        : () -> sharing.unlessShared(volume, direct));
+        try (var _ = locks.lock(volume)) {
+            return Names.isOfNfsServer(wanted.getVolumeId())
+                    ? direct.get()
+                    : sharing.unlessShared(volume, direct);
+        }
     }
 
-    private ControllerPublishVolumeResponse publishDirectly(
+    private Map<String, String> publishDirectly(
             String volume, String node, String name, VolumeCapability use, boolean readOnly) {
         kubernetes.ifPresent(api -> LostNode.requirePresent(api, name));
         if (NodeNqn.isNodeId(node)) {
-            return response(
-                    new NvmePublications(cluster, node)
-                            .publish(volume, readOnly, Requests.manyNodes(use))
-                            .context());
+            return new NvmePublications(cluster, node)
+                    .publish(volume, readOnly, Requests.manyNodes(use))
+                    .context();
         }
         String export = publication(volume).publish(node, readOnly, Requests.manyNodes(use));
         cluster.awaitServed(volume, export, name);
-        return response(Map.of(EXPORT, export));
+        return Map.of(EXPORT, export);
     }
 
     private static ControllerPublishVolumeResponse response(Map<String, String> context) {
@@ -116,20 +116,21 @@ public record Publishing(
                         .filter(id -> !id.isEmpty())
                         .map(id -> nodeName(id).orElse(id));
         // The publication of a shared volume belongs to its NFS server, which may run on this node.
-        if (!Names.isOfNfsServer(wanted.getVolumeId())
-                && locks.run(
-                        volume + "/" + node.orElse(""), () -> sharing.unpublish(volume, node))) {
-            return;
+        if (!Names.isOfNfsServer(wanted.getVolumeId())) {
+            try (var _ = locks.lock(volume + "/" + node.orElse(""))) {
+                if (sharing.unpublish(volume, node)) {
+                    return;
+                }
+            }
         }
-        locks.run(
-                volume,
-                () ->
-                        StorageException.ignoring(
-                                ErrorCode.NOT_FOUND,
-                                () -> {
-                                    ids(wanted.getNodeId()).forEach(publication(volume)::unpublish);
-                                    publication(volume).awaitCoordinator();
-                                }));
+        try (var _ = locks.lock(volume)) {
+            StorageException.ignoring(
+                    ErrorCode.NOT_FOUND,
+                    () -> {
+                        ids(wanted.getNodeId()).forEach(publication(volume)::unpublish);
+                        publication(volume).awaitCoordinator();
+                    });
+        }
     }
 
     /** The name of the node with this id; empty if it is not an id of this driver. */

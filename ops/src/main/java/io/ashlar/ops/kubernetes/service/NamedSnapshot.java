@@ -10,16 +10,15 @@ import io.grpc.Status;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A snapshot with the name of its volume, which may have been deleted. */
 public record NamedSnapshot(SnapshotRow row, String volume) {
 
     /** Finds a snapshot, whether it is taken or only planned. */
     public static Optional<NamedSnapshot> find(ClusterCalls cluster, SnapshotName name) {
-        return cluster.findView(new Query.ShowVolume(name.volume(), /* retained= */ true)).stream()
-                .flatMap(view -> view.namedSnapshots().stream())
-                .filter(row -> row.name().equals(name.snapshot()))
-                .map(row -> new NamedSnapshot(row, name.volume()))
+        return of(cluster, name.volume())
+                .filter(each -> each.row.name().equals(name.snapshot()))
                 .findFirst();
     }
 
@@ -49,10 +48,7 @@ public record NamedSnapshot(SnapshotRow row, String volume) {
     /** Lists the snapshots of one volume, or of all if the name is empty. */
     public static List<NamedSnapshot> ofVolume(ClusterCalls cluster, String volume) {
         if (!volume.isEmpty()) {
-            return cluster.findView(new Query.ShowVolume(volume, /* retained= */ true)).stream()
-                    .flatMap(view -> view.namedSnapshots().stream())
-                    .map(row -> new NamedSnapshot(row, volume))
-                    .toList();
+            return of(cluster, volume).toList();
         }
         List<SnapshotRow> rows = cluster.snapshots().all();
         Map<VolumeId, String> names = cluster.volumePages().withRetained().all(false).names();
@@ -64,6 +60,12 @@ public record NamedSnapshot(SnapshotRow row, String volume) {
                 .toList();
     }
 
+    private static Stream<NamedSnapshot> of(ClusterCalls cluster, String volume) {
+        return cluster.findView(new Query.ShowVolume(volume, /* retained= */ true)).stream()
+                .flatMap(view -> view.namedSnapshots().stream())
+                .map(row -> new NamedSnapshot(row, volume));
+    }
+
     public SnapshotName name() {
         return new SnapshotName(volume, row.name());
     }
@@ -71,11 +73,6 @@ public record NamedSnapshot(SnapshotRow row, String volume) {
     /** The CSI id. */
     public String id() {
         return name().toString();
-    }
-
-    /** Whether it belongs to a CSI group snapshot. */
-    boolean inGroup() {
-        return Names.isOfGroup(row.name());
     }
 
     public Snapshot message() {
@@ -86,7 +83,7 @@ public record NamedSnapshot(SnapshotRow row, String volume) {
                 .setSourceVolumeId(volume)
                 .setCreationTime(Responses.timestamp(row.atMillis()))
                 .setReadyToUse(row.taken())
-                .setGroupSnapshotId(inGroup() ? row.name() : "")
+                .setGroupSnapshotId(Names.isOfGroup(row.name()) ? row.name() : "")
                 .build();
     }
 }

@@ -4,7 +4,6 @@ import io.ashlar.grpc.CallFailure;
 import io.grpc.Status;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 
 /**
  * Allows one call at a time per volume or snapshot. A concurrent call fails with {@code ABORTED},
@@ -14,24 +13,17 @@ public final class OperationLocks {
 
     private final Set<String> busy = ConcurrentHashMap.newKeySet();
 
-    public void run(String name, Runnable work) {
-        run(
-                name,
-                () -> {
-                    work.run();
-                    return true;
-                });
+    /** A lock that is held until it is closed. */
+    public interface Held extends AutoCloseable {
+        @Override
+        void close();
     }
 
-    public <T> T run(String name, Supplier<T> work) {
+    public Held lock(String name) {
         if (!busy.add(name)) {
             throw new CallFailure(
                     Status.ABORTED, "another call for '" + name + "' is in progress; try again");
         }
-        try {
-            return work.get();
-        } finally {
-            busy.remove(name);
-        }
+        return () -> busy.remove(name);
     }
 }

@@ -4,6 +4,7 @@ import csi.v1.Csi.VolumeCapability;
 import csi.v1.Csi.VolumeCapability.AccessMode.Mode;
 import io.ashlar.grpc.CallFailure;
 import io.grpc.Status;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,10 @@ public final class Requests {
             throw invalid("'" + field + "' is missing");
         }
         return value;
+    }
+
+    public static Path path(String value, String field) {
+        return Path.of(required(value, field));
     }
 
     /** Returns a required capability, after checking that it is supported. */

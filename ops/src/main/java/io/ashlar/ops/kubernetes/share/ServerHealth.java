@@ -114,12 +114,10 @@ final class ServerHealth {
     }
 
     private Optional<String> lastWarning(JsonNode pod) {
-        return api
-                .list(
+        return api.list(
                         Kind.EVENT,
                         store.namespace(),
                         Api.withField("type=Warning,involvedObject.uid=" + Metadata.uid(pod)))
-                .stream()
                 .filter(event -> !isNormalAtStart(event, pod))
                 .max(Comparator.comparing(event -> event.path("lastTimestamp").asString("")))
                 .map(event -> event.path("message").asString(""));

@@ -14,11 +14,9 @@ import io.ashlar.ops.kubernetes.nfs.Share;
 import io.ashlar.ops.kubernetes.service.Identity;
 import io.ashlar.ops.kubernetes.service.Names;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -194,13 +192,9 @@ final class ServerObjects {
 
     /** The attacher needs the PersistentVolume to detach it. */
     private boolean isAttached(String volume) {
-        Set<String> attached = new HashSet<>();
-        api.forEach(
-                Kind.VOLUME_ATTACHMENT,
-                "",
-                Map.of(),
-                each -> attached.add(each.at("/spec/source/persistentVolumeName").asString("")));
-        return attached.contains(ShareStore.name(volume));
+        return api.list(Kind.VOLUME_ATTACHMENT, "", Map.of())
+                .map(each -> each.at("/spec/source/persistentVolumeName").asString(""))
+                .anyMatch(ShareStore.name(volume)::equals);
     }
 
     private boolean isDeleted(Kind kind, String volume) {

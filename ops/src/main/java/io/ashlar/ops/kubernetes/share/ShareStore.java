@@ -86,7 +86,7 @@ public record ShareStore(
     }
 
     List<ObjectNode> configMaps() {
-        return api.list(Kind.CONFIG_MAP, namespace, Api.withLabel(LABEL));
+        return api.list(Kind.CONFIG_MAP, namespace, Api.withLabel(LABEL)).toList();
     }
 
     Stored create(Share share) {

@@ -24,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 class StorageClassTest {
 
     private static VolumePolicy policy(Map<String, String> parameters) {
-        return StorageClass.policy(parameters, Map.of());
+        return new StorageClass(parameters, Map.of()).policy();
     }
 
     @Test
@@ -53,8 +53,8 @@ class StorageClassTest {
     void anAttributesClassTakesPrecedence() {
         assertEquals(
                 new VolumePolicy(2, 2),
-                StorageClass.policy(
-                        Map.of("mirrors", "1", "minInSync", "2"), Map.of("mirrors", "2")));
+                new StorageClass(Map.of("mirrors", "1", "minInSync", "2"), Map.of("mirrors", "2"))
+                        .policy());
     }
 
     @Test
@@ -68,7 +68,7 @@ class StorageClassTest {
                 new VolumePolicy(3, 2, new VolumeLimits(0, 8 << 20, burst))
                         .withStrictZones(true)
                         .withMinCopies(2),
-                StorageClass.modified(before, Map.of("iops", "0")));
+                new StorageClass(Map.of(), Map.of("iops", "0")).applyTo(before));
         // One mirror would need a lower minimum of copies, which the class does not ask for.
         Map.of(
                         "mirrors",
@@ -87,11 +87,12 @@ class StorageClassTest {
                                                 assertThrows(
                                                                 CallFailure.class,
                                                                 () ->
-                                                                        StorageClass.modified(
-                                                                                before,
-                                                                                Map.of(
-                                                                                        name,
-                                                                                        value)))
+                                                                        new StorageClass(
+                                                                                        Map.of(),
+                                                                                        Map.of(
+                                                                                                name,
+                                                                                                value))
+                                                                                .applyTo(before))
                                                         .getMessage())
                                         .contains(name),
                                 name));
@@ -117,8 +118,8 @@ class StorageClassTest {
                     name);
             assertEquals(
                     VolumeSettings.DEFAULTS.only(setting::equals),
-                    StorageClass.settings(
-                            Map.of(), Map.of(name, setting.defaultValue().toString())));
+                    new StorageClass(Map.of(), Map.of(name, setting.defaultValue().toString()))
+                            .settings());
         }
     }
 
@@ -126,7 +127,8 @@ class StorageClassTest {
     void compressionIsALabelAndExcludesEncryption() {
         assertEquals(
                 Map.of(VolumeCompression.LABEL, "zstd"),
-                StorageClass.settings(Map.of("compression", "off"), Map.of("compression", "ZSTD"))
+                new StorageClass(Map.of("compression", "off"), Map.of("compression", "ZSTD"))
+                        .settings()
                         .toLabels());
         assertThrows(CallFailure.class, () -> policy(Map.of("compression", "lz4")));
         assertThrows(

@@ -541,7 +541,8 @@ class NodeFailoverTest {
         List.of("n1", "n2")
                 .forEach(node -> sharing.publish("log", node, "node:" + node, mount, false));
         publish("log", "n3");
-        String server = Metadata.name(api.list(Kind.STATEFUL_SET, "", Map.of()).getFirst()) + "-0";
+        String server =
+                Metadata.name(api.list(Kind.STATEFUL_SET, "", Map.of()).toList().getFirst()) + "-0";
         api.put(
                 Kind.POD.named("ashlar", server),
                 "{'spec': {'nodeName': 'n3'}, 'status': {'podIP': '10.1.0.1'}}");
