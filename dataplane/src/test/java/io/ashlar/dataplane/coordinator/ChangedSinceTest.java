@@ -21,6 +21,7 @@ import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.table.MemoryTables;
+import io.ashlar.metadata.table.Schema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,17 +59,17 @@ class ChangedSinceTest {
     }
 
     private void put(ExtentRow row) {
-        tables.extents().put(EXTENT, row);
+        tables.put(Schema.EXTENTS, EXTENT, row);
     }
 
     /** Begins an epoch behind the first {@code kept} changes. */
     private void activate(int kept, boolean lossy) {
         journal.subList(kept, journal.size()).clear();
         Lease lease = new Lease(++epoch, Optional.empty());
-        tables.volumes()
-                .put(
-                        VOLUME,
-                        TestValues.volume(row(), 1 << 20, new VolumePolicy(2, 1)).withLease(lease));
+        tables.put(
+                Schema.VOLUMES,
+                VOLUME,
+                TestValues.volume(row(), 1 << 20, new VolumePolicy(2, 1)).withLease(lease));
         Command.MemberChange activated =
                 new Command.Activate(
                         EXTENT, epoch, row().setVersion(), row().inSync(), kept + 1, lossy);

@@ -129,14 +129,14 @@ public final class Chronicle {
                         row.other(),
                         row.count(),
                         row.text());
-        tables.news().put(numbered.number(), numbered);
+        tables.put(Schema.NEWS, numbered.number(), numbered);
         long first = range.first();
         long bytes = range.bytes() + numbered.bytes();
         while (numbered.number() - first >= MOST_ROWS || bytes > MOST_BYTES) {
             NewsRow oldest = tables.news().require(first);
             OlderClusterEvents.keepIfImportant(tables, oldest);
             bytes -= oldest.bytes();
-            tables.news().remove(first);
+            tables.remove(Schema.NEWS, first);
             first++;
         }
         tables.putNewsRange(new NewsRange(first, range.next() + 1, bytes));

@@ -38,7 +38,8 @@ import io.ashlar.metadata.model.replication.GroupRole;
 import io.ashlar.metadata.model.replication.ReplicatedVolume;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.table.Schema;
-import io.ashlar.metadata.table.Table;
+import io.ashlar.metadata.table.TableSpec;
+import io.ashlar.metadata.table.TableView;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
 import java.util.HashMap;
@@ -110,74 +111,70 @@ public final class TableCopy {
     public static void put(Tables tables, TableRow row) {
         switch (row) {
             case TableRow.Cluster(var r) -> tables.putCluster(r);
-            case TableRow.Server(var r) -> add("server", tables.servers(), r.id(), r);
-            case TableRow.Device(var r) -> add("device", tables.devices(), r.id(), r);
-            case TableRow.Volume(var r) -> add("volume", tables.volumes(), r.id(), r);
-            case TableRow.Extent(var r) -> add("extent", tables.extents(), r.id(), r);
-            case TableRow.Mirror(var r) -> add("mirror", tables.locations(), r.mirror(), r);
-            case TableRow.Snapshot(var r) -> add("snapshot", tables.snapshots(), r.key(), r);
+            case TableRow.Server(var r) -> add(tables, "server", Schema.SERVERS, r.id(), r);
+            case TableRow.Device(var r) -> add(tables, "device", Schema.DEVICES, r.id(), r);
+            case TableRow.Volume(var r) -> add(tables, "volume", Schema.VOLUMES, r.id(), r);
+            case TableRow.Extent(var r) -> add(tables, "extent", Schema.EXTENTS, r.id(), r);
+            case TableRow.Mirror(var r) -> add(tables, "mirror", Schema.LOCATIONS, r.mirror(), r);
+            case TableRow.Snapshot(var r) -> add(tables, "snapshot", Schema.SNAPSHOTS, r.key(), r);
             case TableRow.LabelledSnapshot(var r) ->
-                    add("labelled snapshot", tables.table(Schema.SNAPSHOT_LABELS), r.snapshot(), r);
-            case TableRow.Schedule(var r) -> add("schedule", tables.schedules(), r.id(), r);
-            case TableRow.Job(var r) -> add("job", tables.jobs(), r.id(), r);
+                    add(tables, "labelled snapshot", Schema.SNAPSHOT_LABELS, r.snapshot(), r);
+            case TableRow.Schedule(var r) -> add(tables, "schedule", Schema.SCHEDULES, r.id(), r);
+            case TableRow.Job(var r) -> add(tables, "job", Schema.JOBS, r.id(), r);
             case TableRow.ProtectedJob(long job) ->
-                    add("protected job", tables.table(Schema.PROTECTED_JOBS), job, job);
-            case TableRow.Selector(var r) ->
-                    add("selector", tables.table(Schema.SELECTORS), r.id(), r);
-            case TableRow.Store(var r) -> add("store", tables.table(Schema.STORES), r.name(), r);
+                    add(tables, "protected job", Schema.PROTECTED_JOBS, job, job);
+            case TableRow.Selector(var r) -> add(tables, "selector", Schema.SELECTORS, r.id(), r);
+            case TableRow.Store(var r) -> add(tables, "store", Schema.STORES, r.name(), r);
             case TableRow.Verification(var r) ->
-                    add("verification", tables.table(Schema.VERIFICATIONS), r.location(), r);
-            case TableRow.Receiver(var r) ->
-                    add("receiver", tables.table(Schema.RECEIVERS), r.name(), r);
+                    add(tables, "verification", Schema.VERIFICATIONS, r.location(), r);
+            case TableRow.Receiver(var r) -> add(tables, "receiver", Schema.RECEIVERS, r.name(), r);
             case TableRow.Calendar(long id, var r) ->
-                    add("calendar", tables.table(Schema.CALENDARS), id, r);
+                    add(tables, "calendar", Schema.CALENDARS, id, r);
             case TableRow.Selected(var r) ->
-                    add("selected volume", tables.table(Schema.SELECTED), r.volume(), r);
-            case TableRow.Runner(var r) -> add("runner", tables.runners(), r.id(), r);
-            case TableRow.Backup(var r) -> add("backup", tables.backups(), r.volume(), r);
+                    add(tables, "selected volume", Schema.SELECTED, r.volume(), r);
+            case TableRow.Runner(var r) -> add(tables, "runner", Schema.RUNNERS, r.id(), r);
+            case TableRow.Backup(var r) -> add(tables, "backup", Schema.BACKUPS, r.volume(), r);
             case TableRow.Drill(var r) -> {
-                add("drill", tables.table(Schema.DRILLS), r.job(), r);
+                add(tables, "drill", Schema.DRILLS, r.job(), r);
                 r.run()
                         .ifPresent(run ->
                                 add(
+                                        tables,
                                         "the drill of runner",
-                                        tables.table(Schema.RUNNING_DRILLS),
+                                        Schema.RUNNING_DRILLS,
                                         run.runner(),
                                         r.job()));
             }
             case TableRow.HostKey(var r) ->
-                    add("the key of host", tables.table(Schema.HOST_KEYS), r.host(), r);
-            case TableRow.Rewrite(var r) -> add("rewrite", tables.rewrites(), r.volume(), r);
-            case TableRow.Source(var r) ->
-                    add("source", tables.table(Schema.SOURCES), r.volume(), r);
+                    add(tables, "the key of host", Schema.HOST_KEYS, r.host(), r);
+            case TableRow.Rewrite(var r) -> add(tables, "rewrite", Schema.REWRITES, r.volume(), r);
+            case TableRow.Source(var r) -> add(tables, "source", Schema.SOURCES, r.volume(), r);
             case TableRow.Identity(var r) -> {
-                add("identity", tables.table(Schema.IDENTITIES), r.volume(), r);
-                add(
-                        "NVMe UUID",
-                        tables.table(Schema.IDENTITY_HOLDERS),
-                        r.identity().uuid(),
-                        r.volume());
+                add(tables, "identity", Schema.IDENTITIES, r.volume(), r);
+                add(tables, "NVMe UUID", Schema.IDENTITY_HOLDERS, r.identity().uuid(), r.volume());
             }
-            case TableRow.Remote(var r) -> add("remote", tables.table(Schema.REMOTES), r.name(), r);
+            case TableRow.Remote(var r) -> add(tables, "remote", Schema.REMOTES, r.name(), r);
             case TableRow.Replication(var r) ->
-                    add("replication group", tables.table(Schema.REPLICATIONS), r.name(), r);
+                    add(tables, "replication group", Schema.REPLICATIONS, r.name(), r);
             case TableRow.Deletion(var r) ->
                     add(
+                            tables,
                             "the deletion settings of the",
-                            tables.table(Schema.DELETION_SETTINGS),
+                            Schema.DELETION_SETTINGS,
                             DeletionSettings.KEY,
                             r);
             case TableRow.Deleted(var r) ->
-                    add("deleted volume", tables.table(Schema.DELETED_VOLUMES), r.key(), r);
+                    add(tables, "deleted volume", Schema.DELETED_VOLUMES, r.key(), r);
             case TableRow.Settings(var r) ->
-                    add("row of settings", tables.table(Schema.VOLUME_SETTINGS), r.volume(), r);
-            case TableRow.Request(var id, var made) -> add("request", tables.requests(), id, made);
+                    add(tables, "row of settings", Schema.VOLUME_SETTINGS, r.volume(), r);
+            case TableRow.Request(var id, var made) ->
+                    add(tables, "request", Schema.REQUESTS, id, made);
         }
     }
 
-    private static <K, V> void add(String what, Table<K, V> table, K key, V row) {
-        check(table.get(key).isEmpty(), "%s %s appears twice", what, key);
-        table.put(key, row);
+    private static <K, V> void add(Tables tables, String what, TableSpec<K, V> spec, K key, V row) {
+        check(tables.table(spec).get(key).isEmpty(), "%s %s appears twice", what, key);
+        tables.put(spec, key, row);
     }
 
     /**
@@ -276,8 +273,9 @@ public final class TableCopy {
                     id,
                     group.name());
             add(
+                    tables,
                     "replicated volume",
-                    tables.table(Schema.REPLICATED),
+                    Schema.REPLICATED,
                     id,
                     new ReplicatedVolume(group.name(), 0, 0, 0));
         }
@@ -396,7 +394,7 @@ public final class TableCopy {
                 "the record of the deletion of volume %s is missing",
                 volume.id());
         if (Views.hasName(tables, volume) && DrillRule.volume(tables, volume.name()).isEmpty()) {
-            add("the name", tables.names(), volume.name(), volume.id());
+            add(tables, "the name", Schema.NAMES, volume.name(), volume.id());
         }
     }
 
@@ -432,7 +430,7 @@ public final class TableCopy {
                     usage.merge(
                             at.device(), Usage.NONE.plus(bytes), (before, _) -> before.plus(bytes));
                 });
-        usage.forEach(tables.usage()::put);
+        usage.forEach(tables.table(Schema.USAGE)::put);
     }
 
     private static long bytes(Tables tables, LocationRow at) {
@@ -463,7 +461,7 @@ public final class TableCopy {
                 snapshot.id(),
                 snapshot.volume());
         if (!snapshot.taken()) {
-            tables.table(Schema.PLANNED).put(snapshot.id(), snapshot.volume());
+            tables.put(Schema.PLANNED, snapshot.id(), snapshot.volume());
         }
     }
 
@@ -481,7 +479,8 @@ public final class TableCopy {
     }
 
     /** Checks that each key of a table refers to something that exists. */
-    private static <K> void checkKeys(Table<K, ?> table, Predicate<K> exists, String otherwise) {
+    private static <K> void checkKeys(
+            TableView<K, ?> table, Predicate<K> exists, String otherwise) {
         table.scan((key, _) -> check(exists.test(key), "%s", otherwise.formatted(key)));
     }
 }

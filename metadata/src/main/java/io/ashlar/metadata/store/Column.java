@@ -40,7 +40,10 @@ final class Column<K, V> {
     Column(TableSpec<K, V> spec) {
         this.spec = spec;
         this.number = number(spec);
-        this.prefix = number == Database.DEFAULT ? Keys.text(spec.name() + "/") : NO_PREFIX;
+        this.prefix =
+                number == Database.DEFAULT
+                        ? Keys.text(spec.name() + (spec.hasOneRow() ? "" : "/"))
+                        : NO_PREFIX;
     }
 
     /** Returns the index of a table's column family: 0 for "default", and from 1 for the others. */
@@ -64,6 +67,9 @@ final class Column<K, V> {
 
     /** Returns the exclusive upper bound of its keys. */
     Optional<byte[]> until() {
+        if (spec.hasOneRow()) {
+            return Optional.of(Keys.after(prefix));
+        }
         return number == Database.DEFAULT
                 ? Optional.of(Keys.text(spec.name() + "0")) // '0' is '/' + 1
                 : Optional.empty();

@@ -18,19 +18,6 @@ final class Keys {
         return ByteBuffer.wrap(bytes).getLong();
     }
 
-    static byte[] pair(long first, long second) {
-        return join(number(first), number(second));
-    }
-
-    static long second(byte[] pair) {
-        return ByteBuffer.wrap(pair).getLong(Long.BYTES);
-    }
-
-    /** Returns the number in the last 8 bytes of a key or row. */
-    static long last(byte[] bytes) {
-        return ByteBuffer.wrap(bytes).getLong(bytes.length - Long.BYTES);
-    }
-
     static byte[] join(byte[] first, byte[] second) {
         return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
     }
@@ -42,9 +29,5 @@ final class Keys {
 
     static byte[] text(String value) {
         return value.getBytes(UTF_8);
-    }
-
-    static String text(byte[] bytes) {
-        return new String(bytes, UTF_8);
     }
 }

@@ -39,6 +39,8 @@ public record KeyFormat<K>(Comparator<K> order, Layout<K> layout) {
                                 a.getLeastSignificantBits(), b.getLeastSignificantBits());
             };
 
+    static final KeyFormat<Only> ONLY = natural((_, _) -> {}, _ -> Only.ROW);
+
     static final KeyFormat<Long> NUMBER = natural(Layout.Writer::number, Layout.Reader::number);
     static final KeyFormat<String> TEXT = natural(Layout.Writer::text, Layout.Reader::text);
     static final KeyFormat<UUID> RANDOM_ID =

@@ -1,8 +1,5 @@
 package io.ashlar.metadata.table;
 
-import io.ashlar.metadata.model.ClusterRow;
-import io.ashlar.metadata.model.NewsRange;
-import io.ashlar.metadata.model.Tally;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -13,46 +10,12 @@ import java.util.function.BiConsumer;
 /** The tables as sorted maps in memory, for the simulator and tests. Not thread-safe. */
 public final class MemoryTables extends DeclaredTables {
 
-    private NewsRange newsRange = NewsRange.EMPTY;
-    private Tally tally = Tally.NOTHING;
-    private ClusterRow cluster = ClusterRow.UNFORMED;
-
     /** Creates the empty tables of a cluster that is not formed yet. */
     public MemoryTables() {}
 
     @Override
     protected <K, V> Table<K, V> open(TableSpec<K, V> spec) {
         return new Sorted<>(new TreeMap<>(spec.key().order()));
-    }
-
-    @Override
-    public NewsRange newsRange() {
-        return newsRange;
-    }
-
-    @Override
-    public void putNewsRange(NewsRange range) {
-        newsRange = range;
-    }
-
-    @Override
-    public Tally tally() {
-        return tally;
-    }
-
-    @Override
-    public void putTally(Tally counted) {
-        tally = counted;
-    }
-
-    @Override
-    public ClusterRow cluster() {
-        return cluster;
-    }
-
-    @Override
-    public void putCluster(ClusterRow row) {
-        cluster = row;
     }
 
     private record Sorted<K, V>(NavigableMap<K, V> map) implements Table<K, V> {

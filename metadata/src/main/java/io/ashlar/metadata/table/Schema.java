@@ -9,6 +9,8 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.CertificateRow;
+import io.ashlar.metadata.model.ClusterRow;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.DeviceMirror;
@@ -24,6 +26,7 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JoinTokenRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MissingData;
+import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Quota;
@@ -48,6 +51,7 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.metadata.model.StoredOperation;
+import io.ashlar.metadata.model.Tally;
 import io.ashlar.metadata.model.TokenKey;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.Usage;
@@ -82,15 +86,11 @@ public final class Schema {
 
     /** See {@link TablesView#names()}. */
     public static final TableSpec<String, VolumeId> NAMES =
-            declare("names", KeyFormat.TEXT, KeyFormat.VOLUME.layout(), StorageFormat.ORIGINAL);
+            declare("names", KeyFormat.TEXT, KeyFormat.VOLUME.layout());
 
     /** See {@link TablesView#requests()}. */
     public static final TableSpec<UUID, VolumeId> REQUESTS =
-            declare(
-                    "requests",
-                    KeyFormat.RANDOM_ID,
-                    KeyFormat.VOLUME.layout(),
-                    StorageFormat.ORIGINAL);
+            declare("requests", KeyFormat.RANDOM_ID, KeyFormat.VOLUME.layout());
 
     /** See {@link TablesView#extents()}. */
     public static final TableSpec<ExtentId, ExtentRow> EXTENTS =
@@ -105,11 +105,7 @@ public final class Schema {
 
     /** See {@link TablesView#locations()}. */
     public static final TableSpec<MirrorId, LocationRow> LOCATIONS =
-            declare(
-                    "locations",
-                    KeyFormat.MIRROR,
-                    message(LocationRow.class),
-                    StorageFormat.ORIGINAL);
+            declare("locations", KeyFormat.MIRROR, message(LocationRow.class));
 
     /** See {@link TablesView#servers()}. */
     public static final TableSpec<ServerId, ServerRow> SERVERS =
@@ -135,7 +131,7 @@ public final class Schema {
 
     /** See {@link TablesView#usage()}. */
     public static final TableSpec<DeviceId, Usage> USAGE =
-            declare("usage", KeyFormat.DEVICE, message(Usage.class), StorageFormat.ORIGINAL);
+            declare("usage", KeyFormat.DEVICE, message(Usage.class));
 
     /** See {@link TablesView#placed()}. */
     public static final TableSpec<DeviceMirror, VolumeExtent> PLACED =
@@ -151,18 +147,13 @@ public final class Schema {
                                     new VolumeExtent(
                                             new VolumeId(in.number()),
                                             new ExtentId(in.number()),
-                                            (int) in.number())),
-                    StorageFormat.ORIGINAL);
+                                            (int) in.number())));
 
     /**
      * The volumes whose lease each server holds, with the epoch: an index over {@link #VOLUMES}.
      */
     public static final TableSpec<ServerVolume, Long> HELD =
-            declare(
-                    "held",
-                    KeyFormat.SERVER_VOLUME,
-                    KeyFormat.NUMBER.layout(),
-                    StorageFormat.ORIGINAL);
+            declare("held", KeyFormat.SERVER_VOLUME, KeyFormat.NUMBER.layout());
 
     /**
      * What is published to each NVMe host, with the publication's number: an index over {@link
@@ -177,19 +168,11 @@ public final class Schema {
 
     /** See {@link TablesView#unsettled()}. */
     public static final TableSpec<ExtentId, VolumeId> UNSETTLED =
-            declare(
-                    "unsettled",
-                    KeyFormat.EXTENT,
-                    KeyFormat.VOLUME.layout(),
-                    StorageFormat.ORIGINAL);
+            declare("unsettled", KeyFormat.EXTENT, KeyFormat.VOLUME.layout());
 
     /** The clones of each snapshot: an index over {@link #VOLUMES}. */
     public static final TableSpec<SnapshotClone, VolumeId> CLONES =
-            declare(
-                    "heirs",
-                    KeyFormat.SNAPSHOT_CLONE,
-                    KeyFormat.VOLUME.layout(),
-                    StorageFormat.ORIGINAL);
+            declare("heirs", KeyFormat.SNAPSHOT_CLONE, KeyFormat.VOLUME.layout());
 
     /** See {@link TablesView#snapshots()}. */
     public static final TableSpec<SnapshotKey, SnapshotRow> SNAPSHOTS =
@@ -206,11 +189,7 @@ public final class Schema {
      * The snapshots that are not taken yet, with their volumes: an index over {@link #SNAPSHOTS}.
      */
     public static final TableSpec<SnapshotId, VolumeId> PLANNED =
-            declare(
-                    "planned",
-                    KeyFormat.SNAPSHOT,
-                    KeyFormat.VOLUME.layout(),
-                    StorageFormat.ORIGINAL);
+            declare("planned", KeyFormat.SNAPSHOT, KeyFormat.VOLUME.layout());
 
     /**
      * The most recently removed snapshots, by their slot in a ring buffer. It may differ between
@@ -223,8 +202,7 @@ public final class Schema {
                     new Layout<>(
                             (out, row) ->
                                     KeyFormat.writeSnapshot(out, row.key()).number(row.number()),
-                            Schema::readEnded),
-                    StorageFormat.ORIGINAL);
+                            Schema::readEnded));
 
     /** See {@link TablesView#schedules()}. */
     public static final TableSpec<Long, ScheduleRow> SCHEDULES =
@@ -240,7 +218,7 @@ public final class Schema {
 
     /** See {@link TablesView#runners()}. */
     public static final TableSpec<Long, RunnerRow> RUNNERS =
-            declare("runners", KeyFormat.NUMBER, message(RunnerRow.class), StorageFormat.ORIGINAL);
+            declare("runners", KeyFormat.NUMBER, message(RunnerRow.class));
 
     /** See {@link TablesView#backups()}. */
     public static final TableSpec<VolumeId, BackupRow> BACKUPS =
@@ -319,7 +297,7 @@ public final class Schema {
 
     /** See {@link TablesView#news()}. */
     public static final TableSpec<Long, NewsRow> NEWS =
-            declare("news", KeyFormat.NUMBER, message(NewsRow.class), StorageFormat.ORIGINAL);
+            declare("news", KeyFormat.NUMBER, message(NewsRow.class));
 
     /** Maps a volume id to its rewrite that has not ended. */
     public static final TableSpec<VolumeId, RewriteRow> REWRITES =
@@ -346,11 +324,7 @@ public final class Schema {
 
     /** The certificates that expire soon, by daemon. Earlier releases may ignore them. */
     public static final TableSpec<String, CertificateRow> CERTIFICATES =
-            declare(
-                    "certificates",
-                    KeyFormat.TEXT,
-                    message(CertificateRow.class),
-                    StorageFormat.ORIGINAL);
+            declare("certificates", KeyFormat.TEXT, message(CertificateRow.class));
 
     /** The selectors, by id. */
     public static final TableSpec<Long, SelectorRow> SELECTORS =
@@ -389,31 +363,19 @@ public final class Schema {
 
     /** An index: the ids of each volume's snapshot schedules and backup schedules. */
     public static final TableSpec<VolumeSchedule, Long> VOLUME_SCHEDULES =
-            declare(
-                    "volume_schedules",
-                    KeyFormat.VOLUME_SCHEDULE,
-                    KeyFormat.NUMBER.layout(),
-                    StorageFormat.ORIGINAL);
+            declare("volume_schedules", KeyFormat.VOLUME_SCHEDULE, KeyFormat.NUMBER.layout());
 
     /** An index: the numbers of schedules, and of each selector's volumes. */
     public static final TableSpec<String, Long> SCHEDULE_COUNTS =
-            declare(
-                    "schedule_counts",
-                    KeyFormat.TEXT,
-                    KeyFormat.NUMBER.layout(),
-                    StorageFormat.ORIGINAL);
+            declare("schedule_counts", KeyFormat.TEXT, KeyFormat.NUMBER.layout());
 
     /** Maps a master key, as {@code NAME:FINGERPRINT}, to the number of volumes that need it. */
     public static final TableSpec<String, Long> KEY_USE =
-            declare("key_use", KeyFormat.TEXT, KeyFormat.NUMBER.layout(), StorageFormat.ORIGINAL);
+            declare("key_use", KeyFormat.TEXT, KeyFormat.NUMBER.layout());
 
     /** The volumes with the label of {@link MissingData}: an index over {@link #VOLUMES}. */
     public static final TableSpec<VolumeId, VolumeId> MISSING_DATA =
-            declare(
-                    "missing_data",
-                    KeyFormat.VOLUME,
-                    KeyFormat.VOLUME.layout(),
-                    StorageFormat.ORIGINAL);
+            declare("missing_data", KeyFormat.VOLUME, KeyFormat.VOLUME.layout());
 
     /** Maps a runner to the job whose drill it runs: an index over {@link #DRILLS}. */
     public static final TableSpec<Long, Long> RUNNING_DRILLS =
@@ -441,15 +403,11 @@ public final class Schema {
 
     /** A ring of the important cluster events that {@link #NEWS} has dropped, by slot. */
     public static final TableSpec<Long, NewsRow> OLDER_NEWS =
-            declare("older_news", KeyFormat.NUMBER, message(NewsRow.class), StorageFormat.ORIGINAL);
+            declare("older_news", KeyFormat.NUMBER, message(NewsRow.class));
 
     /** Has one row: the next slot of {@link #OLDER_NEWS}. */
     public static final TableSpec<String, Long> OLDER_NEWS_SLOT =
-            declare(
-                    "older_news_slot",
-                    KeyFormat.TEXT,
-                    KeyFormat.NUMBER.layout(),
-                    StorageFormat.ORIGINAL);
+            declare("older_news_slot", KeyFormat.TEXT, KeyFormat.NUMBER.layout());
 
     /** The labels of the snapshots that have any. */
     public static final TableSpec<SnapshotKey, SnapshotLabels> SNAPSHOT_LABELS =
@@ -461,11 +419,7 @@ public final class Schema {
 
     /** Has one row: how often compression was turned on or off for an existing volume. */
     public static final TableSpec<String, Long> COMPRESSION_CHANGES =
-            declare(
-                    "compression_changes",
-                    KeyFormat.TEXT,
-                    KeyFormat.NUMBER.layout(),
-                    StorageFormat.ORIGINAL);
+            declare("compression_changes", KeyFormat.TEXT, KeyFormat.NUMBER.layout());
 
     /** The keys of NVMe hosts, by NQN. */
     public static final TableSpec<String, HostKeyRow> HOST_KEYS =
@@ -634,11 +588,41 @@ public final class Schema {
                     message(VerificationRow.class),
                     StorageFormat.SAFE_DEFAULTS);
 
+    /** See {@link TablesView#cluster()}. */
+    public static final TableSpec<Only, ClusterRow> CLUSTER =
+            declare(
+                    "cluster",
+                    KeyFormat.ONLY,
+                    message(ClusterRow.class),
+                    row -> row.rebuilt() ? StorageFormat.SAFE_DEFAULTS : StorageFormat.ORIGINAL);
+
+    /** See {@link TablesView#newsRange()}. */
+    public static final TableSpec<Only, NewsRange> NEWS_RANGE =
+            declare("news", KeyFormat.ONLY, message(NewsRange.class));
+
+    /** See {@link TablesView#tally()}. */
+    public static final TableSpec<Only, Tally> TALLY =
+            declare(
+                    "tally",
+                    KeyFormat.ONLY,
+                    new Layout<>(
+                            (out, row) ->
+                                    out.number(row.volumes())
+                                            .number(row.mirrorsGone())
+                                            .number(row.level()),
+                            in -> new Tally((int) in.number(), in.number(), (int) in.number())),
+                    Schema::formatOfTally);
+
     private Schema() {}
 
     /** Returns all tables. */
     public static List<TableSpec<?, ?>> tables() {
         return Collections.unmodifiableList(DECLARED);
+    }
+
+    /** Declares a table that every release either reads or may ignore. */
+    private static <K, V> TableSpec<K, V> declare(String name, KeyFormat<K> key, RowFormat<V> row) {
+        return declare(name, key, row, StorageFormat.ORIGINAL);
     }
 
     /** Declares a table whose first row raises the stored tables to this format. */
@@ -696,6 +680,13 @@ public final class Schema {
         return row.storage().isPresent()
                 ? StorageFormat.STORAGE_QUOTAS
                 : StorageFormat.NVME_AND_API;
+    }
+
+    /** The previous release must not continue from the tables of a finalized upgrade. */
+    private static StorageFormat formatOfTally(Tally row) {
+        return row.level() >= ClusterVersion.V0_4_0.level()
+                ? StorageFormat.SAFE_DEFAULTS
+                : StorageFormat.ORIGINAL;
     }
 
     private static EndedSnapshot readEnded(Layout.Reader in) {

@@ -16,4 +16,10 @@ public record TableSpec<K, V>(
         String name,
         KeyFormat<K> key,
         RowFormat<V> row,
-        Function<V, StorageFormat> format) {}
+        Function<V, StorageFormat> format) {
+
+    /** Whether its key is {@link Only#ROW}. */
+    public boolean hasOneRow() {
+        return key.equals(KeyFormat.ONLY);
+    }
+}

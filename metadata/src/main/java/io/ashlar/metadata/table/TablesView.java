@@ -133,10 +133,14 @@ public interface TablesView {
     }
 
     /** The range of event numbers in {@link #news()}. */
-    NewsRange newsRange();
+    default NewsRange newsRange() {
+        return table(Schema.NEWS_RANGE).get(Only.ROW).orElse(NewsRange.EMPTY);
+    }
 
     /** The counters derived from {@link #names()} and {@link #locations()}. */
-    Tally tally();
+    default Tally tally() {
+        return table(Schema.TALLY).get(Only.ROW).orElse(Tally.NOTHING);
+    }
 
     /** Returns the version whose events the leader may write. */
     default ClusterVersion version() {
@@ -144,5 +148,7 @@ public interface TablesView {
     }
 
     /** The cluster's id and counters. */
-    ClusterRow cluster();
+    default ClusterRow cluster() {
+        return table(Schema.CLUSTER).get(Only.ROW).orElse(ClusterRow.UNFORMED);
+    }
 }

@@ -38,6 +38,7 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.table.MemoryTables;
+import io.ashlar.metadata.table.Schema;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -465,7 +466,7 @@ class JobsTest extends CatalogFixture {
         VolumeId volume = new VolumeId(1);
         BackupRow local = new BackupRow(volume, new SnapshotId(1), now, "/local", "n", List.of());
         BackupRow remote = new BackupRow(volume, new SnapshotId(2), now, "/remote", "n", List.of());
-        tables.backups().put(volume, remote.after(Optional.of(local)));
+        tables.put(Schema.BACKUPS, volume, remote.after(Optional.of(local)));
         Command command = new Command.RecordBackup(remote, 0, 0);
 
         assertEquals(local.inEachStore(), otherStores(command));
@@ -483,7 +484,7 @@ class JobsTest extends CatalogFixture {
         VolumeId volume = new VolumeId(1);
         BackupRow slow = new BackupRow(volume, new SnapshotId(1), now, "/slow", "a", List.of());
         BackupRow fast = new BackupRow(volume, new SnapshotId(2), now, "/fast", "b", List.of());
-        tables.backups().put(volume, fast);
+        tables.put(Schema.BACKUPS, volume, fast);
 
         done(new Command.RecordBackup(slow, 0, 0));
 

@@ -173,7 +173,7 @@ class NamingTest {
     @Test
     void anImportRefusesAFormerNameThatIsInUse() {
         cluster.make("other");
-        cluster.tables.volumes().put(db, cluster.row(db).withNames("db", List.of("other")));
+        cluster.tables.put(Schema.VOLUMES, db, cluster.row(db).withNames("db", List.of("other")));
         assertThrows(StorageException.class, cluster::imported);
     }
 

@@ -173,8 +173,7 @@ final class PairCluster {
         for (TableSpec<?, ?> table : Schema.tables()) {
             copy(table, original.tables);
         }
-        tables.putCluster(original.tables.cluster());
-        tables.putTally(original.tables.tally());
+
         storage.copyFrom(original.storage);
         base = original.base;
         db = original.db;

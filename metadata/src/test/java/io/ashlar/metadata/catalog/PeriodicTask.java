@@ -26,6 +26,7 @@ import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.metadata.model.TemporaryHold;
+import io.ashlar.metadata.table.Schema;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -147,7 +148,7 @@ enum PeriodicTask {
             }
             case REQUESTS -> {
                 // Adds a snapshot's request, and makes all requests a day old.
-                c.tables.requests().put(c.newId(), new VolumeId(c.source.id().value()));
+                c.tables.put(Schema.REQUESTS, c.newId(), new VolumeId(c.source.id().value()));
                 c.requests = new RequestExpiry();
                 c.requests.watch(c.tables, c.nanos - RequestExpiry.RETENTION.toNanos());
             }

@@ -31,6 +31,7 @@ import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.MemoryTables;
+import io.ashlar.metadata.table.Schema;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -244,17 +245,17 @@ class PlacementTest extends CatalogFixture {
     void choosingADeviceDoesNotVisitAllDevices(int zones) {
         MemoryTables tables = new MemoryTables();
         for (int n = 1; n <= 3000; n++) {
-            tables.servers().put(server(n), liveServer(n, 1, "zone-" + n % zones));
-            tables.devices()
-                    .put(
+            tables.put(Schema.SERVERS, server(n), liveServer(n, 1, "zone-" + n % zones));
+            tables.put(
+                    Schema.DEVICES,
+                    device(n),
+                    new DeviceRow(
                             device(n),
-                            new DeviceRow(
-                                    device(n),
-                                    server(n),
-                                    "/",
-                                    15 * TIB,
-                                    DeviceState.ONLINE,
-                                    DeviceGeneration.NONE));
+                            server(n),
+                            "/",
+                            15 * TIB,
+                            DeviceState.ONLINE,
+                            DeviceGeneration.NONE));
         }
         Placement placement =
                 Placement.over(tables, LeaderView.of(Map.of(), Set.of(), Map.of(), 0));

@@ -36,6 +36,7 @@ import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.TableRow;
+import io.ashlar.metadata.table.Schema;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -302,7 +303,7 @@ class RewritesTest {
         halfway(BACKUP);
         assertEquals(List.of(rewrite()), cluster.imported().rewrites().rows());
         TableRow imported = new NewBeginning(1_800_000_000).of(new TableRow.Rewrite(rewrite()));
-        cluster.tables.rewrites().put(db, ((TableRow.Rewrite) imported).row());
+        cluster.tables.put(Schema.REWRITES, db, ((TableRow.Rewrite) imported).row());
 
         cluster.refused(ErrorCode.CONFLICT, "imported tables", second.start(BACKUP, false));
         cluster.accepted(second.start(BACKUP, true));

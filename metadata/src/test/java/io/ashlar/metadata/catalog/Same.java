@@ -18,9 +18,6 @@ public final class Same {
         for (TableSpec<?, ?> spec : Schema.tables()) {
             assertEquals(rows(expected.table(spec)), rows(actual.table(spec)), spec.name());
         }
-        assertEquals(expected.newsRange(), actual.newsRange());
-        assertEquals(expected.tally(), actual.tally());
-        assertEquals(expected.cluster(), actual.cluster());
     }
 
     /** Formats the rows as text, so that the comparison includes their order. */

@@ -39,6 +39,7 @@ import io.ashlar.metadata.model.SelectorStatus;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.time.Duration;
 import java.util.List;
@@ -314,11 +315,10 @@ class SelectorsTest {
         WrappedKey key =
                 new WrappedKey(
                         new UUID(3, 4), new MasterId("2026", "0123456789abcdef"), "c2VhbGVk");
-        tables.volumes()
-                .put(
-                        db,
-                        cluster.row(db)
-                                .withPolicy(cluster.row(db).policy().withKey(Optional.of(key))));
+        tables.put(
+                Schema.VOLUMES,
+                db,
+                cluster.row(db).withPolicy(cluster.row(db).policy().withKey(Optional.of(key))));
 
         set(GOLD, BACKUPS);
         assertEquals(List.of(), jobs(db));
@@ -515,16 +515,15 @@ class SelectorsTest {
     private void addDueSchedules(int count) {
         List<VolumeId> volumes = List.of(create("db", Map.of()));
         for (long id = 100; id < 100 + count; id++) {
-            tables.schedules()
-                    .put(
+            tables.put(
+                    Schema.SCHEDULES,
+                    id,
+                    new ScheduleRow(
                             id,
-                            new ScheduleRow(
-                                    id,
-                                    volumes,
-                                    ScheduleSettings.ofSnapshots(
-                                            new Recurrence(new Period(60 * id), 0), 1),
-                                    0,
-                                    ""));
+                            volumes,
+                            ScheduleSettings.ofSnapshots(new Recurrence(new Period(60 * id), 0), 1),
+                            0,
+                            ""));
         }
     }
 
@@ -591,13 +590,10 @@ class SelectorsTest {
         tables.jobs().rows().stream()
                 .filter(job -> job.id() != last.id())
                 .forEach(job ->
-                        tables.jobs()
-                                .put(
-                                        job.id(),
-                                        job.with(
-                                                job.state()
-                                                        .start(1, "r1", cluster.now)
-                                                        .succeed(""))));
+                        tables.put(
+                                Schema.JOBS,
+                                job.id(),
+                                job.with(job.state().start(1, "r1", cluster.now).succeed(""))));
         cluster.accepted(new Command.RegisterRunner(1, "r1"));
         JobScheduler scheduler = new JobScheduler(() -> 0);
         scheduler.heard(new Query.RunnerHeartbeat(1, false));

@@ -17,6 +17,7 @@ import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerLoad;
+import io.ashlar.metadata.table.Schema;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -124,13 +125,13 @@ class SlowDevicesTest extends CatalogFixture {
     @Test
     void aDeviceIsComparedOnlyWithItsClass() {
         catalog.submit(Cluster.register(4, 1));
-        tables.devices()
-                .put(
-                        device(4),
-                        tables.devices()
-                                .get(device(4))
-                                .orElseThrow()
-                                .withDeviceClass(Optional.of(new DeviceClass("hdd"))));
+        tables.put(
+                Schema.DEVICES,
+                device(4),
+                tables.devices()
+                        .get(device(4))
+                        .orElseThrow()
+                        .withDeviceClass(Optional.of(new DeviceClass("hdd"))));
 
         pass(
                 LONG,

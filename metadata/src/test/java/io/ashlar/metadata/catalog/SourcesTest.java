@@ -34,6 +34,7 @@ import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.MemoryTables;
+import io.ashlar.metadata.table.Schema;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -183,12 +184,11 @@ class SourcesTest {
     void theCopyDoesNotEndBelowTheMinimumNumberOfCopies() {
         Command copied = copyWithOneMirror();
         VolumeRow volume = cluster.volume(cluster.db);
-        cluster.tables
-                .volumes()
-                .put(cluster.db, volume.withPolicy(volume.policy().withMinCopies(2)));
+        cluster.tables.put(
+                Schema.VOLUMES, cluster.db, volume.withPolicy(volume.policy().withMinCopies(2)));
         assertEquals(ErrorCode.CONFLICT, refusal(copied).code());
 
-        cluster.tables.volumes().put(cluster.db, volume);
+        cluster.tables.put(Schema.VOLUMES, cluster.db, volume);
         expire(1);
         assertEquals(ErrorCode.CONFLICT, refusal(copied).code(), "the only member is offline");
     }

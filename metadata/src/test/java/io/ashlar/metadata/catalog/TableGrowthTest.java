@@ -122,7 +122,7 @@ class TableGrowthTest {
         VolumeId gone = cluster.make("gone");
         cluster.accepted(new Command.DeleteVolume("gone", false).permanently());
         for (int i = 1; i < 2500; i++) {
-            cluster.tables.requests().put(UUID.randomUUID(), gone);
+            cluster.tables.put(Schema.REQUESTS, UUID.randomUUID(), gone);
         }
         expiry.watch(cluster.tables, 0);
         expiry.watch(cluster.tables, DAY);

@@ -31,6 +31,7 @@ import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.table.Schema;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -104,13 +105,10 @@ final class ThinCluster extends CatalogFixture {
         Command.RegisterServer usual = Cluster.register(n, 1, zone, Cluster.GIB);
         assertInstanceOf(Answer.Registered.class, catalog.submit(Cluster.offering(usual, devices)));
         for (Command.OfferedDevice offered : devices) {
-            tables.devices()
-                    .put(
-                            offered.id(),
-                            tables.devices()
-                                    .get(offered.id())
-                                    .orElseThrow()
-                                    .withDeviceClass(deviceClass));
+            tables.put(
+                    Schema.DEVICES,
+                    offered.id(),
+                    tables.devices().get(offered.id()).orElseThrow().withDeviceClass(deviceClass));
         }
         report();
         report();

@@ -1914,28 +1914,31 @@ public final class Samples {
     public static void fill(Tables tables) {
         SnapshotKey snapshot = new SnapshotKey(VOLUME, SNAPSHOT);
         TokenKey key = new TokenKey(7, UUID_1);
-        tables.volumes().put(VOLUME, VOLUME_ROW);
-        tables.names().put("db", VOLUME);
-        tables.requests().put(UUID_1, VOLUME);
-        tables.extents().put(EXTENT, EXTENT_ROW);
-        tables.locations().put(MIRROR, LOCATION_ROW);
-        tables.servers().put(SERVER, SERVER_ROW);
-        tables.devices().put(DEVICE, DEVICE_ROW);
-        tables.usage().put(DEVICE, new Usage(2, 1L << 33));
-        tables.placed().put(new DeviceMirror(DEVICE, MIRROR), new VolumeExtent(VOLUME, EXTENT, 3));
+        tables.put(Schema.VOLUMES, VOLUME, VOLUME_ROW);
+        tables.put(Schema.NAMES, "db", VOLUME);
+        tables.put(Schema.REQUESTS, UUID_1, VOLUME);
+        tables.put(Schema.EXTENTS, EXTENT, EXTENT_ROW);
+        tables.put(Schema.LOCATIONS, MIRROR, LOCATION_ROW);
+        tables.put(Schema.SERVERS, SERVER, SERVER_ROW);
+        tables.put(Schema.DEVICES, DEVICE, DEVICE_ROW);
+        tables.put(Schema.USAGE, DEVICE, new Usage(2, 1L << 33));
+        tables.put(
+                Schema.PLACED,
+                new DeviceMirror(DEVICE, MIRROR),
+                new VolumeExtent(VOLUME, EXTENT, 3));
         tables.table(Schema.HELD).put(new ServerVolume(SERVER, VOLUME), 9L);
         tables.table(Schema.PUBLISHED)
                 .put(new HostSubsystem("nqn.host", VOLUME, Optional.empty()), 4L);
         tables.table(Schema.PUBLISHED)
                 .put(new HostSubsystem("nqn.host", VOLUME, Optional.of(SNAPSHOT)), 5L);
-        tables.unsettled().put(EXTENT, VOLUME);
+        tables.put(Schema.UNSETTLED, EXTENT, VOLUME);
         tables.table(Schema.CLONES)
                 .put(new SnapshotClone(snapshot, new VolumeId(77)), new VolumeId(77));
-        tables.snapshots().put(snapshot, SNAPSHOT_ROW);
+        tables.put(Schema.SNAPSHOTS, snapshot, SNAPSHOT_ROW);
         tables.table(Schema.PLANNED).put(SNAPSHOT, VOLUME);
         tables.table(Schema.ENDED).put(5L, new EndedSnapshot(16_389, snapshot));
-        tables.schedules().put(SCHEDULE_ROW.id(), SCHEDULE_ROW);
-        tables.jobs().put(JOB.id(), JOB);
+        tables.put(Schema.SCHEDULES, SCHEDULE_ROW.id(), SCHEDULE_ROW);
+        tables.put(Schema.JOBS, JOB.id(), JOB);
         tables.table(Schema.SELECTORS).put(SELECTOR.id(), SELECTOR);
         tables.table(Schema.SELECTED).put(VOLUME, SELECTED);
         tables.table(Schema.STORES).put(STORE.name(), STORE);
@@ -1966,14 +1969,14 @@ public final class Samples {
         tables.table(Schema.SELECTOR_PROGRESS).put("scan", 301L);
         tables.table(Schema.VOLUME_SCHEDULES).put(new VolumeSchedule(VOLUME, 322), 322L);
         tables.table(Schema.SCHEDULE_COUNTS).put("jobs", 3L);
-        tables.runners().put(RUNNER.id(), RUNNER);
+        tables.put(Schema.RUNNERS, RUNNER.id(), RUNNER);
         tables.table(Schema.DRILLS).put(DRILL.job(), DRILL);
         tables.table(Schema.RUNNING_DRILLS).put(DRILL_RUN.runner(), DRILL.job());
-        tables.backups().put(VOLUME, BACKUP);
+        tables.put(Schema.BACKUPS, VOLUME, BACKUP);
         tables.table(Schema.FORMER_NAMES).put("old", VOLUME);
         tables.table(Schema.MISSING_DATA).put(VOLUME, VOLUME);
         tables.table(Schema.KEY_USE).put("2026:0123456789abcdef", 3L);
-        tables.tokens().put(TOKEN.id(), TOKEN);
+        tables.put(Schema.TOKENS, TOKEN.id(), TOKEN);
         tables.table(Schema.PREFIX_USAGE).put("team-", QUOTA);
         tables.table(Schema.RECEIPTS)
                 .put(
@@ -1987,7 +1990,7 @@ public final class Samples {
         tables.table(Schema.OPERATIONS)
                 .put(key, new StoredOperation(OPERATION, new UUID(5, 6), 300));
         tables.table(Schema.OPERATION_OWNERS).put(UUID_1, 7L);
-        tables.news().put(NEWS.number(), NEWS);
+        tables.put(Schema.NEWS, NEWS.number(), NEWS);
         tables.table(Schema.REWRITES).put(VOLUME, REWRITE);
         tables.table(Schema.HOST_KEYS).put(HOST_KEY.host(), HOST_KEY);
         tables.table(Schema.HOST_KEY_CHANGES).put("count", 3L);

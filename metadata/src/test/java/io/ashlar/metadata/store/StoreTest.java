@@ -43,6 +43,7 @@ import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -210,7 +211,7 @@ class StoreTest {
                             "devices",
                             "usage"),
                     RocksDB.listColumnFamilies(new Options(), checkpoint.toString()).stream()
-                            .map(Keys::text)
+                            .map(name -> new String(name, StandardCharsets.UTF_8))
                             .toList());
             apply(tables, i, log.get(i));
             tables.checkpoint(new Applied(1, i), directory.resolve("later"));
@@ -241,7 +242,7 @@ class StoreTest {
                 store.apply(
                         new Applied(1, i),
                         tables -> {
-                            tables.volumes().put(row.id(), row);
+                            tables.put(Schema.VOLUMES, row.id(), row);
                             return row;
                         });
             }
@@ -267,7 +268,7 @@ class StoreTest {
             store.apply(
                     new Applied(1, 1),
                     tables -> {
-                        tables.volumes().put(row.id(), row);
+                        tables.put(Schema.VOLUMES, row.id(), row);
                         return row;
                     });
             store.checkpoint(directory.resolve("checkpoint"));
@@ -296,38 +297,32 @@ class StoreTest {
                                                 0,
                                                 true)),
                         t ->
-                                t.extents()
-                                        .put(
-                                                extent.id(),
-                                                extent.withLosses(
-                                                        LossHistory.NONE.withTold(List.of(4L)))),
+                                t.put(
+                                        Schema.EXTENTS,
+                                        extent.id(),
+                                        extent.withLosses(LossHistory.NONE.withTold(List.of(4L)))),
                         t ->
-                                t.backups()
-                                        .put(
-                                                volume,
-                                                new BackupRow(
-                                                        volume,
-                                                        new SnapshotId(4),
-                                                        5,
-                                                        "a",
-                                                        "db",
-                                                        other)),
+                                t.put(
+                                        Schema.BACKUPS,
+                                        volume,
+                                        new BackupRow(
+                                                volume, new SnapshotId(4), 5, "a", "db", other)),
                         t ->
-                                t.tokens()
-                                        .put(
-                                                1L,
-                                                new TokenRow(
-                                                                1,
-                                                                "t",
-                                                                "00",
-                                                                Role.REPLICATION,
-                                                                "",
-                                                                Quota.NONE,
-                                                                1,
-                                                                2,
-                                                                Optional.empty(),
-                                                                0)
-                                                        .renewedAt(3)),
+                                t.put(
+                                        Schema.TOKENS,
+                                        1L,
+                                        new TokenRow(
+                                                        1,
+                                                        "t",
+                                                        "00",
+                                                        Role.REPLICATION,
+                                                        "",
+                                                        Quota.NONE,
+                                                        1,
+                                                        2,
+                                                        Optional.empty(),
+                                                        0)
+                                                .renewedAt(3)),
                         t ->
                                 t.table(Schema.DELETION_SETTINGS)
                                         .put(

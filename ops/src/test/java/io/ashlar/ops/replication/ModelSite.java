@@ -462,8 +462,8 @@ final class ModelSite implements MetadataClient, ReplicaVolumes {
             release(false);
             ExtentRow extent = extent();
             ((Tables) catalog.tables())
-                    .extents()
                     .put(
+                            Schema.EXTENTS,
                             extent.id(),
                             extent.withOverride(
                                     new OverrideRecord(

@@ -22,6 +22,7 @@ import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.replication.ReplicationSettings;
 import io.ashlar.metadata.model.replication.RoleChange;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.ops.report.Warning;
 import io.ashlar.ops.volume.DiskIdentities;
@@ -119,8 +120,7 @@ class SettingsCopyTest extends OnTwoSites {
         for (ModelSite site : List.of(primary, replica)) {
             VolumeRow data = site.volume("data").volume();
             ((Tables) site.catalog.tables())
-                    .volumes()
-                    .put(data.id(), data.withPolicy(new VolumePolicy(2, 1)));
+                    .put(Schema.VOLUMES, data.id(), data.withPolicy(new VolumePolicy(2, 1)));
         }
         configure(new VolumePolicy(2, 1).withMinCopies(2));
         cycle(replica, primary);

@@ -7,6 +7,7 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
@@ -34,7 +35,7 @@ final class CloneReferences {
     static void acquire(Tables tables, Optional<Origin> origin) {
         origin.ifPresent(from -> {
             SnapshotRow row = tables.snapshots().require(from.key());
-            tables.snapshots().put(row.key(), row.withReferences(row.references() + 1));
+            tables.put(Schema.SNAPSHOTS, row.key(), row.withReferences(row.references() + 1));
         });
     }
 
@@ -43,7 +44,7 @@ final class CloneReferences {
         origin.ifPresent(from -> {
             SnapshotRow row = tables.snapshots().require(from.key());
             SnapshotRow now = row.withReferences(row.references() - 1);
-            tables.snapshots().put(row.key(), now);
+            tables.put(Schema.SNAPSHOTS, row.key(), now);
             if (now.deleted()) {
                 removeIfUnused(tables, now);
             }
@@ -58,7 +59,7 @@ final class CloneReferences {
         for (SnapshotRow each : SnapshotGroups.withGroup(tables, row)) {
             HoldChanges.forget(tables, each.key());
             SnapshotRow now = each.asDeleted();
-            tables.snapshots().put(each.key(), now);
+            tables.put(Schema.SNAPSHOTS, each.key(), now);
             releaseName(tables, tables.volumes().require(each.volume()));
             removeIfUnused(tables, now);
         }
@@ -109,7 +110,7 @@ final class CloneReferences {
                 .filter(row -> !(keepSnapshots && row.taken()))
                 .forEach(row -> delete(tables, row));
         VolumeRow now = volume.asDeleted().withOrigin(Optional.empty());
-        tables.volumes().put(volume.id(), now);
+        tables.put(Schema.VOLUMES, volume.id(), now);
         releaseName(tables, now);
         release(tables, volume.parent()); // its snapshots hold their own references
         removeIfUnused(tables, now);
@@ -129,7 +130,7 @@ final class CloneReferences {
         if (row.isEmpty()) {
             return new Stale("volume " + e.volume() + " or its lease changed");
         }
-        tables.volumes().put(e.volume(), row.get().withOrigin(Optional.empty()));
+        tables.put(Schema.VOLUMES, e.volume(), row.get().withOrigin(Optional.empty()));
         release(tables, row.get().parent());
         return Outcome.DONE;
     }
@@ -140,7 +141,7 @@ final class CloneReferences {
         if (row.isEmpty()) {
             return new Stale("volume " + e.volume() + " is gone or has no parent");
         }
-        tables.volumes().put(e.volume(), row.get().asFlattening());
+        tables.put(Schema.VOLUMES, e.volume(), row.get().asFlattening());
         return Outcome.DONE;
     }
 
@@ -149,7 +150,7 @@ final class CloneReferences {
         if (row.isEmpty()) {
             return new Stale("volume " + e.volume() + " is gone or is not deleted");
         }
-        tables.volumes().put(e.volume(), row.get().asTrimmed());
+        tables.put(Schema.VOLUMES, e.volume(), row.get().asTrimmed());
         return Outcome.DONE;
     }
 }

@@ -25,7 +25,7 @@ final class DeletionChanges {
     private DeletionChanges() {}
 
     static Outcome configured(Tables tables, Event.DeletionConfigured e) {
-        tables.table(Schema.DELETION_SETTINGS).put(DeletionSettings.KEY, e.settings());
+        tables.put(Schema.DELETION_SETTINGS, DeletionSettings.KEY, e.settings());
         return Outcome.DONE;
     }
 
@@ -64,7 +64,7 @@ final class DeletionChanges {
                         ? volume.published(volume.publications().empty())
                         : RewriteChanges.remove(tables, volume),
                 keepSnapshots);
-        kept.ifPresent(row -> tables.table(Schema.DELETED_VOLUMES).remove(row.key()));
+        kept.ifPresent(row -> tables.remove(Schema.DELETED_VOLUMES, row.key()));
         kept.flatMap(row -> row.saved().rewrite())
                 .ifPresent(row -> SourceChanges.leaveHoldToRunner(tables, row));
     }
@@ -88,17 +88,17 @@ final class DeletionChanges {
                                         e.expiresMillis(),
                                         e.deletion().keepSnapshots(),
                                         SavedVolumeState.remove(tables, volume)));
-        tables.table(Schema.DELETED_VOLUMES).put(row.key(), row);
+        tables.put(Schema.DELETED_VOLUMES, row.key(), row);
         for (SnapshotRow snapshot : Views.namedSnapshots(tables, volume.id())) {
             if (!snapshot.taken()) {
                 CloneReferences.delete(tables, snapshot);
             } else if (!row.keepSnapshots()) {
                 HoldChanges.forget(tables, snapshot.key());
                 if (!snapshot.publications().rows().isEmpty()) {
-                    tables.snapshots()
-                            .put(
-                                    snapshot.key(),
-                                    snapshot.withPublications(snapshot.publications().empty()));
+                    tables.put(
+                            Schema.SNAPSHOTS,
+                            snapshot.key(),
+                            snapshot.withPublications(snapshot.publications().empty()));
                 }
             }
         }
@@ -110,7 +110,7 @@ final class DeletionChanges {
                                         DeletedVolume.NODE,
                                         /* readOnly= */ true,
                                         /* shared= */ false));
-        tables.volumes().put(volume.id(), fenced);
+        tables.put(Schema.VOLUMES, volume.id(), fenced);
         RewriteChanges.countChange(tables, before);
         CloneReferences.releaseName(tables, fenced);
     }
@@ -125,7 +125,7 @@ final class DeletionChanges {
             VolumeChanges.removeName(tables, before);
         }
         VolumeChanges.addName(tables, e.name(), before);
-        tables.table(Schema.DELETED_VOLUMES).remove(row.get().key());
+        tables.remove(Schema.DELETED_VOLUMES, row.get().key());
         RewriteChanges.countChange(tables, before);
         SavedVolumeState.restore(
                 tables,

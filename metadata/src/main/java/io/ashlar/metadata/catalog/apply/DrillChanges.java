@@ -111,8 +111,7 @@ final class DrillChanges {
         unindex(tables, job);
         tables.table(Schema.DRILLS)
                 .get(job)
-                .ifPresent(row ->
-                        tables.table(Schema.DRILLS).remove(withoutVolume(tables, row).job()));
+                .ifPresent(row -> tables.remove(Schema.DRILLS, withoutVolume(tables, row).job()));
     }
 
     private static DrillRow withoutVolume(Tables tables, DrillRow row) {
@@ -132,15 +131,14 @@ final class DrillChanges {
 
     private static void put(Tables tables, DrillRow row) {
         unindex(tables, row.job());
-        tables.table(Schema.DRILLS).put(row.job(), row);
-        row.run()
-                .ifPresent(run -> tables.table(Schema.RUNNING_DRILLS).put(run.runner(), run.job()));
+        tables.put(Schema.DRILLS, row.job(), row);
+        row.run().ifPresent(run -> tables.put(Schema.RUNNING_DRILLS, run.runner(), run.job()));
     }
 
     private static void unindex(Tables tables, long job) {
         tables.table(Schema.DRILLS)
                 .get(job)
                 .flatMap(DrillRow::run)
-                .ifPresent(run -> tables.table(Schema.RUNNING_DRILLS).remove(run.runner()));
+                .ifPresent(run -> tables.remove(Schema.RUNNING_DRILLS, run.runner()));
     }
 }

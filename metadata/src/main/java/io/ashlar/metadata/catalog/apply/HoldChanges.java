@@ -17,12 +17,12 @@ final class HoldChanges {
                 || (e.renewal() && tables.table(Schema.HOLDS).get(row.id()).isEmpty())) {
             return new Stale("hold " + row.id() + " or its snapshot is gone");
         }
-        tables.table(Schema.HOLDS).put(row.id(), row);
+        tables.put(Schema.HOLDS, row.id(), row);
         return Outcome.DONE;
     }
 
     static Outcome released(Tables tables, Event.HoldReleased e) {
-        tables.table(Schema.HOLDS).remove(e.id());
+        tables.remove(Schema.HOLDS, e.id());
         return Outcome.DONE;
     }
 
@@ -30,6 +30,6 @@ final class HoldChanges {
     static void forget(Tables tables, SnapshotKey snapshot) {
         tables.table(Schema.HOLDS).rows().stream()
                 .filter(row -> row.snapshot().equals(snapshot))
-                .forEach(row -> tables.table(Schema.HOLDS).remove(row.id()));
+                .forEach(row -> tables.remove(Schema.HOLDS, row.id()));
     }
 }

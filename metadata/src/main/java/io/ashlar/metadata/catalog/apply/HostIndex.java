@@ -52,12 +52,12 @@ final class HostIndex {
             Tables tables, Map<HostSubsystem, Long> before, Map<HostSubsystem, Long> after) {
         for (HostSubsystem key : before.keySet()) {
             if (!after.containsKey(key)) {
-                tables.table(Schema.PUBLISHED).remove(key);
+                tables.remove(Schema.PUBLISHED, key);
             }
         }
         after.forEach((key, number) -> {
             if (!number.equals(before.get(key))) {
-                tables.table(Schema.PUBLISHED).put(key, number);
+                tables.put(Schema.PUBLISHED, key, number);
             }
         });
     }

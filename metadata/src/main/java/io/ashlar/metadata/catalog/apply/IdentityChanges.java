@@ -28,8 +28,8 @@ final class IdentityChanges {
         rows.forEach(row -> remove(tables, row.volume()));
         for (IdentityRow row : rows) {
             if (!IdentityRule.of(tables, row.volume()).equals(row.identity())) {
-                tables.table(Schema.IDENTITIES).put(row.volume(), row);
-                tables.table(Schema.IDENTITY_HOLDERS).put(row.identity().uuid(), row.volume());
+                tables.put(Schema.IDENTITIES, row.volume(), row);
+                tables.put(Schema.IDENTITY_HOLDERS, row.identity().uuid(), row.volume());
             }
         }
         return Outcome.DONE;
@@ -38,8 +38,8 @@ final class IdentityChanges {
     static void remove(Tables tables, VolumeId volume) {
         IdentityRule.adopted(tables, volume)
                 .ifPresent(identity -> {
-                    tables.table(Schema.IDENTITIES).remove(volume);
-                    tables.table(Schema.IDENTITY_HOLDERS).remove(identity.uuid());
+                    tables.remove(Schema.IDENTITIES, volume);
+                    tables.remove(Schema.IDENTITY_HOLDERS, identity.uuid());
                 });
     }
 }

@@ -20,10 +20,10 @@ final class IdleChanges {
         if (!LeaseRule.current(tables, process)) {
             return new Outcome.Stale("the process of server " + process.server() + " changed");
         }
-        tables.table(Schema.IDLE_REPORTERS).put(process.server(), process.nonce());
+        tables.put(Schema.IDLE_REPORTERS, process.server(), process.nonce());
         for (ExtentFlush report : e.extents()) {
             if (IdleRule.advances(tables, report)) {
-                tables.table(Schema.IDLE_EXTENTS).put(report.extent(), report.position().seq());
+                tables.put(Schema.IDLE_EXTENTS, report.extent(), report.position().seq());
             }
         }
         return Outcome.DONE;
@@ -38,13 +38,13 @@ final class IdleChanges {
 
     static void forget(Tables tables, ExtentId extent) {
         if (tables.table(Schema.IDLE_EXTENTS).get(extent).isPresent()) {
-            tables.table(Schema.IDLE_EXTENTS).remove(extent);
+            tables.remove(Schema.IDLE_EXTENTS, extent);
         }
     }
 
     static void forget(Tables tables, ServerId server) {
         if (tables.table(Schema.IDLE_REPORTERS).get(server).isPresent()) {
-            tables.table(Schema.IDLE_REPORTERS).remove(server);
+            tables.remove(Schema.IDLE_REPORTERS, server);
         }
     }
 }

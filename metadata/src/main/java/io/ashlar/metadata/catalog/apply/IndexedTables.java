@@ -1,8 +1,5 @@
 package io.ashlar.metadata.catalog.apply;
 
-import io.ashlar.metadata.model.ClusterRow;
-import io.ashlar.metadata.model.NewsRange;
-import io.ashlar.metadata.model.Tally;
 import io.ashlar.metadata.table.DeclaredTables;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Table;
@@ -86,35 +83,5 @@ final class IndexedTables extends DeclaredTables {
     @Override
     protected <K, V> Table<K, V> open(TableSpec<K, V> spec) {
         return rows.table(spec);
-    }
-
-    @Override
-    public NewsRange newsRange() {
-        return rows.newsRange();
-    }
-
-    @Override
-    public void putNewsRange(NewsRange range) {
-        rows.putNewsRange(range);
-    }
-
-    @Override
-    public Tally tally() {
-        return rows.tally();
-    }
-
-    @Override
-    public void putTally(Tally tally) {
-        rows.putTally(tally);
-    }
-
-    @Override
-    public ClusterRow cluster() {
-        return rows.cluster();
-    }
-
-    @Override
-    public void putCluster(ClusterRow row) {
-        rows.putCluster(row);
     }
 }

@@ -21,6 +21,7 @@ import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Table;
+import io.ashlar.metadata.table.TableSpec;
 import io.ashlar.metadata.table.Tables;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +48,19 @@ import java.util.TreeSet;
  * </ul>
  */
 public final class Indexes {
+    private static final List<TableSpec<?, ?>> DERIVED =
+            List.of(
+                    Schema.PLACED,
+                    Schema.HELD,
+                    Schema.UNSETTLED,
+                    Schema.CLONES,
+                    Schema.PUBLISHED,
+                    Schema.FORMER_NAMES,
+                    Schema.KEY_USE,
+                    Schema.MISSING_DATA,
+                    Schema.VOLUME_SCHEDULES,
+                    Schema.SCHEDULE_COUNTS);
+
     private final Tables tables;
 
     /**
@@ -69,19 +83,7 @@ public final class Indexes {
 
     /** Rebuilds all indexes, for tables that were imported or written by a version without them. */
     public static void rebuild(Tables tables) {
-        List<Table<?, ?>> all =
-                List.of(
-                        tables.placed(),
-                        tables.table(Schema.HELD),
-                        tables.unsettled(),
-                        tables.table(Schema.CLONES),
-                        tables.table(Schema.PUBLISHED),
-                        tables.table(Schema.FORMER_NAMES),
-                        tables.table(Schema.KEY_USE),
-                        tables.table(Schema.MISSING_DATA),
-                        tables.table(Schema.VOLUME_SCHEDULES),
-                        tables.table(Schema.SCHEDULE_COUNTS));
-        all.forEach(Indexes::clear);
+        DERIVED.forEach(index -> clear(tables.table(index)));
         new ScheduleIndex(tables).build();
         tables.putTally(tables.tally().withVolumes(0));
         Indexes indexes = new Indexes(tables);
@@ -162,7 +164,7 @@ public final class Indexes {
             settle(volume, extent);
             for (MirrorId mirror : extent.mirrors()) {
                 LocationRow at = tables.locations().require(mirror);
-                tables.placed().put(placed(at), extentAt(at));
+                tables.put(Schema.PLACED, placed(at), extentAt(at));
             }
         }
     }
@@ -173,8 +175,7 @@ public final class Indexes {
             old.forEach(tables.table(Schema.FORMER_NAMES)::remove);
             after.ifPresent(row ->
                     row.formerNames()
-                            .forEach(
-                                    name -> tables.table(Schema.FORMER_NAMES).put(name, row.id())));
+                            .forEach(name -> tables.put(Schema.FORMER_NAMES, name, row.id())));
         }
     }
 
@@ -230,7 +231,7 @@ public final class Indexes {
     /** Updates the indexes after a mirror was placed or removed. */
     void location(Optional<LocationRow> before, Optional<LocationRow> after) {
         replace(
-                tables.placed(),
+                tables.table(Schema.PLACED),
                 before.map(Indexes::placed),
                 after.map(Indexes::placed),
                 after.map(this::extentAt));
@@ -361,9 +362,9 @@ public final class Indexes {
     /** Removes only keys that exist, because a tombstone slows later scans as much as a row. */
     private void markUnsettled(ExtentId extent, VolumeId volume, boolean unsettled) {
         if (unsettled) {
-            tables.unsettled().put(extent, volume);
+            tables.put(Schema.UNSETTLED, extent, volume);
         } else if (tables.unsettled().get(extent).isPresent()) {
-            tables.unsettled().remove(extent);
+            tables.remove(Schema.UNSETTLED, extent);
         }
     }
 }

@@ -37,7 +37,7 @@ final class JobChanges {
     static Outcome protect(Tables tables, Event.JobProtected e) {
         return change(
                 tables.jobs().get(e.job()),
-                job -> tables.table(Schema.PROTECTED_JOBS).put(job.id(), job.id()));
+                job -> tables.put(Schema.PROTECTED_JOBS, job.id(), job.id()));
     }
 
     static Outcome requested(Tables tables, Event.JobRequested e) {
@@ -58,7 +58,7 @@ final class JobChanges {
                             tables,
                             job,
                             job.state().start(e.runner(), runner.get().name(), e.atMillis()));
-                    tables.runners().put(e.runner(), runner.get().withJob(job.id()));
+                    tables.put(Schema.RUNNERS, e.runner(), runner.get().withJob(job.id()));
                     SnapshotChanges.put(tables, e.snapshots());
                 });
     }
@@ -89,7 +89,7 @@ final class JobChanges {
             return new Stale("the volume is gone, or the run has ended");
         }
         if (JobRule.isNewest(tables, backup)) {
-            tables.backups().put(backup.volume(), backup);
+            tables.put(Schema.BACKUPS, backup.volume(), backup);
         }
         if (e.job() != 0) {
             deleteSnapshots(tables, e.job(), backup.volume());
@@ -101,7 +101,7 @@ final class JobChanges {
         if (tables.runners().get(e.runner()).isPresent()) {
             return new Stale("runner " + e.runner() + " is registered");
         }
-        tables.runners().put(e.runner(), new RunnerRow(e.runner(), e.name(), 0));
+        tables.put(Schema.RUNNERS, e.runner(), new RunnerRow(e.runner(), e.name(), 0));
         return Outcome.DONE;
     }
 
@@ -117,7 +117,7 @@ final class JobChanges {
                             });
                     DrillChanges.runnerRemoved(tables, e);
                     StoreChanges.runnerRemoved(tables, runner.id());
-                    tables.runners().remove(runner.id());
+                    tables.remove(Schema.RUNNERS, runner.id());
                 });
     }
 
@@ -132,15 +132,15 @@ final class JobChanges {
     }
 
     private static void put(Tables tables, JobRow job, JobState state) {
-        tables.jobs().put(job.id(), job.with(state));
+        tables.put(Schema.JOBS, job.id(), job.with(state));
     }
 
     /** Removes what only a backup schedule has. See {@link ScheduleChanges#remove}. */
     static void remove(Tables tables, JobRow job) {
         release(tables, job);
         DrillChanges.forget(tables, job.id());
-        tables.table(Schema.PROTECTED_JOBS).remove(job.id());
-        tables.jobs().remove(job.id());
+        tables.remove(Schema.PROTECTED_JOBS, job.id());
+        tables.remove(Schema.JOBS, job.id());
     }
 
     /** Deletes the snapshots of a run, and frees its runner. */
@@ -148,7 +148,7 @@ final class JobChanges {
         job.volumes().forEach(volume -> deleteSnapshots(tables, job.id(), volume));
         tables.runners()
                 .get(job.state().runner())
-                .ifPresent(runner -> tables.runners().put(runner.id(), runner.withJob(0)));
+                .ifPresent(runner -> tables.put(Schema.RUNNERS, runner.id(), runner.withJob(0)));
     }
 
     static void deleteSnapshots(Tables tables, long job, VolumeId volume) {

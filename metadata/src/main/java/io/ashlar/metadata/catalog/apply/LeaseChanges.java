@@ -8,6 +8,7 @@ import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.util.Optional;
 
@@ -24,7 +25,7 @@ final class LeaseChanges {
             return new Stale("the lease of volume " + e.volume() + " changed");
         }
         Lease next = new Lease(e.previousEpoch() + 1, Optional.of(e.holder()));
-        tables.volumes().put(e.volume(), volume.get().withLease(next));
+        tables.put(Schema.VOLUMES, e.volume(), volume.get().withLease(next));
         IdleChanges.leased(tables, volume.get(), e.holder());
         return new Applied(
                 new Answer.LeaseGranted(
@@ -39,7 +40,7 @@ final class LeaseChanges {
             return new Stale("the lease of volume " + e.volume() + " changed");
         }
         Lease free = new Lease(e.epoch(), Optional.empty());
-        tables.volumes().put(e.volume(), volume.get().withLease(free));
+        tables.put(Schema.VOLUMES, e.volume(), volume.get().withLease(free));
         return Outcome.DONE;
     }
 }

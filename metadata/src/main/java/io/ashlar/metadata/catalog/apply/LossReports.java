@@ -5,6 +5,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.util.List;
 
@@ -28,6 +29,6 @@ final class LossReports {
 
     static void end(Tables tables, ExtentRow extent) {
         MemberChanges.lossReported(extent, extent.lossyActivations())
-                .ifPresent(next -> tables.extents().put(next.id(), next));
+                .ifPresent(next -> tables.put(Schema.EXTENTS, next.id(), next));
     }
 }

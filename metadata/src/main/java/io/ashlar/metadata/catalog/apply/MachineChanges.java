@@ -25,7 +25,7 @@ final class MachineChanges {
             return new Outcome.Stale("the machines or the join token changed meanwhile");
         }
         HostKeyRule.removeOfFormerMachines(tables, e.list());
-        tables.table(Schema.MACHINES).put(MachineRule.KEY, e.list());
+        tables.put(Schema.MACHINES, MachineRule.KEY, e.list());
         e.token().ifPresent(row -> tokens.put(row.hash(), row));
         return Outcome.DONE;
     }

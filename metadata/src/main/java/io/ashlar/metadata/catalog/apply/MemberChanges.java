@@ -15,6 +15,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LossHistory;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +55,7 @@ final class MemberChanges {
                                     ? lossReported(row, t.losses())
                                     : reportedTo(volume, row, t);
                 };
-        next.ifPresent(n -> tables.extents().put(n.id(), n));
+        next.ifPresent(n -> tables.put(Schema.EXTENTS, n.id(), n));
         return new Answer.MemberResult(next.isPresent(), leaseEpoch, List.of(next.orElse(row)));
     }
 

@@ -10,6 +10,7 @@ import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.util.Optional;
 
@@ -43,22 +44,24 @@ final class MirrorChanges {
         if (!e.added().isEmpty()) {
             tables.putCluster(tables.cluster().withNext(e.expected().after(e.added().size())));
         }
-        tables.extents()
-                .put(row.id(), row.withPlan(e.mirrors(), e.retiring(), row.planVersion() + 1));
+        tables.put(
+                Schema.EXTENTS,
+                row.id(),
+                row.withPlan(e.mirrors(), e.retiring(), row.planVersion() + 1));
         return Outcome.DONE;
     }
 
     /** Places a new mirror of an extent of this size. */
     static void add(Tables tables, LocationRow location, long extentBytes) {
-        tables.locations().put(location.mirror(), location);
+        tables.put(Schema.LOCATIONS, location.mirror(), location);
         Usage usage = Views.usage(tables, location.device());
-        tables.usage().put(location.device(), usage.plus(extentBytes));
+        tables.put(Schema.USAGE, location.device(), usage.plus(extentBytes));
     }
 
     static void remove(Tables tables, MirrorId mirror, long extentBytes) {
         DeviceId device = tables.locations().require(mirror).device();
-        tables.usage().put(device, tables.usage().require(device).minus(extentBytes));
-        tables.locations().remove(mirror);
+        tables.put(Schema.USAGE, device, tables.usage().require(device).minus(extentBytes));
+        tables.remove(Schema.LOCATIONS, mirror);
     }
 
     static Outcome movesStarted(Tables tables, Event.MovesStarted e) {
@@ -77,15 +80,12 @@ final class MirrorChanges {
             LocationRow added = start.added();
             ExtentRow row = tables.extents().require(added.extent());
             add(tables, added, tables.volumes().require(row.volume()).extentSize(row.index()));
-            tables.extents()
-                    .put(
-                            row.id(),
-                            row.withMoveStarted(
-                                    new MirrorMove(
-                                            start.from(),
-                                            added.mirror(),
-                                            e.reason(),
-                                            start.bytes())));
+            tables.put(
+                    Schema.EXTENTS,
+                    row.id(),
+                    row.withMoveStarted(
+                            new MirrorMove(
+                                    start.from(), added.mirror(), e.reason(), start.bytes())));
         }
         tables.putCluster(tables.cluster().withNext(e.expected().after(e.starts().size())));
         return Outcome.DONE;

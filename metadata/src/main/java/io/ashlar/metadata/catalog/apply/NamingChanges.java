@@ -9,6 +9,7 @@ import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +65,7 @@ final class NamingChanges {
     }
 
     private static Outcome put(Tables tables, VolumeRow volume) {
-        tables.volumes().put(volume.id(), volume);
+        tables.put(Schema.VOLUMES, volume.id(), volume);
         return new Applied(Views.answer(tables, volume.id()));
     }
 }

@@ -37,8 +37,8 @@ final class OperationChanges {
                 || OperationRule.isInUse(tables, row.volume(), now)) {
             return new Stale("operation " + row.id() + " or another one started meanwhile");
         }
-        tables.table(Schema.OPERATIONS).put(e.operation().key(), e.operation());
-        tables.table(Schema.OPERATION_OWNERS).put(row.id(), row.token());
+        tables.put(Schema.OPERATIONS, e.operation().key(), e.operation());
+        tables.put(Schema.OPERATION_OWNERS, row.id(), row.token());
         evict(tables, row.token(), now);
         return new Applied(new Answer.Operations(List.of(row), true, now));
     }
@@ -69,7 +69,7 @@ final class OperationChanges {
                         ? before.error()
                         : e.error();
         OperationRow row = before.updated(e.state(), e.progress(), e.result(), error, e.atMillis());
-        tables.table(Schema.OPERATIONS).put(found.get().key(), found.get().with(row));
+        tables.put(Schema.OPERATIONS, found.get().key(), found.get().with(row));
         return Outcome.DONE;
     }
 
@@ -78,8 +78,10 @@ final class OperationChanges {
         if (found.isEmpty()) {
             return new Stale(e.attempt() + " has ended");
         }
-        tables.table(Schema.OPERATIONS)
-                .put(found.get().key(), found.get().with(found.get().row().asCancelling()));
+        tables.put(
+                Schema.OPERATIONS,
+                found.get().key(),
+                found.get().with(found.get().row().asCancelling()));
         return Outcome.DONE;
     }
 
@@ -89,7 +91,7 @@ final class OperationChanges {
     }
 
     private static void remove(Tables tables, OperationRow row) {
-        tables.table(Schema.OPERATIONS).remove(new TokenKey(row.token(), row.id()));
-        tables.table(Schema.OPERATION_OWNERS).remove(row.id());
+        tables.remove(Schema.OPERATIONS, new TokenKey(row.token(), row.id()));
+        tables.remove(Schema.OPERATION_OWNERS, row.id());
     }
 }

@@ -7,6 +7,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.util.Optional;
 
@@ -39,8 +40,8 @@ final class OverrideChanges {
             return new Stale("volume " + e.volume() + " has left its source");
         }
         Lease next = new Lease(made.epoch(), Optional.empty());
-        tables.volumes().put(e.volume(), volume.get().withLease(next));
-        tables.extents().put(e.extent(), extent.get().withOverride(made));
+        tables.put(Schema.VOLUMES, e.volume(), volume.get().withLease(next));
+        tables.put(Schema.EXTENTS, e.extent(), extent.get().withOverride(made));
         IdleChanges.forget(tables, e.extent());
         return Outcome.DONE;
     }

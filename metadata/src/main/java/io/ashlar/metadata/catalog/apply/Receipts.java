@@ -33,8 +33,8 @@ public final class Receipts {
         long token = key.token();
         ReceiptRange range =
                 tables.table(Schema.RECEIPT_RANGES).get(token).orElse(ReceiptRange.EMPTY);
-        tables.table(Schema.RECEIPTS).put(key, receipt);
-        tables.table(Schema.RECEIPT_ORDER).put(new ReceiptNumber(token, range.next()), key.id());
+        tables.put(Schema.RECEIPTS, key, receipt);
+        tables.put(Schema.RECEIPT_ORDER, new ReceiptNumber(token, range.next()), key.id());
         long first = range.first();
         long next = range.next() + 1;
         while (first < range.first() + EVICTED_PER_ADD
@@ -44,7 +44,7 @@ public final class Receipts {
             remove(tables, new ReceiptNumber(token, first));
             first++;
         }
-        tables.table(Schema.RECEIPT_RANGES).put(token, new ReceiptRange(first, next));
+        tables.put(Schema.RECEIPT_RANGES, token, new ReceiptRange(first, next));
         if (next % SWEEP_INTERVAL == 0) {
             sweep(tables);
         }
@@ -66,10 +66,9 @@ public final class Receipts {
             }
             budget -= until - range.first();
             if (until == range.next()) {
-                tables.table(Schema.RECEIPT_RANGES).remove(token);
+                tables.remove(Schema.RECEIPT_RANGES, token);
             } else {
-                tables.table(Schema.RECEIPT_RANGES)
-                        .put(token, new ReceiptRange(until, range.next()));
+                tables.put(Schema.RECEIPT_RANGES, token, new ReceiptRange(until, range.next()));
             }
         }
     }
@@ -80,8 +79,8 @@ public final class Receipts {
     }
 
     private static void remove(Tables tables, ReceiptNumber number) {
-        tables.table(Schema.RECEIPTS).remove(key(tables, number));
-        tables.table(Schema.RECEIPT_ORDER).remove(number);
+        tables.remove(Schema.RECEIPTS, key(tables, number));
+        tables.remove(Schema.RECEIPT_ORDER, number);
     }
 
     private static TokenKey key(Tables tables, ReceiptNumber number) {

@@ -18,13 +18,12 @@ final class ReceiverChanges {
         if (obstacle.isPresent()) {
             return new Outcome.Stale(obstacle.get());
         }
-        tables.table(Schema.RECEIVERS).put(e.row().name(), e.row());
+        tables.put(Schema.RECEIVERS, e.row().name(), e.row());
         return Outcome.DONE;
     }
 
     static Outcome removed(Tables tables, Event.ReceiverRemoved e) {
-        return change(
-                tables, e.name(), e.id(), _ -> tables.table(Schema.RECEIVERS).remove(e.name()));
+        return change(tables, e.name(), e.id(), _ -> tables.remove(Schema.RECEIVERS, e.name()));
     }
 
     static Outcome testRequested(Tables tables, Event.ReceiverTestRequested e) {
@@ -32,7 +31,7 @@ final class ReceiverChanges {
                 tables,
                 e.name(),
                 e.id(),
-                row -> tables.table(Schema.RECEIVERS).put(e.name(), row.withTestRequested()));
+                row -> tables.put(Schema.RECEIVERS, e.name(), row.withTestRequested()));
     }
 
     static Outcome delivered(Tables tables, Event.DeliveryRecorded e) {
@@ -40,7 +39,7 @@ final class ReceiverChanges {
                 tables,
                 e.name(),
                 e.id(),
-                row -> tables.table(Schema.RECEIVERS).put(e.name(), row.with(e.delivery())));
+                row -> tables.put(Schema.RECEIVERS, e.name(), row.with(e.delivery())));
     }
 
     private static Outcome change(

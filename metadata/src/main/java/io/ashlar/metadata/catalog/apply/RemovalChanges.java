@@ -36,10 +36,10 @@ final class RemovalChanges {
                         .keys(ServerVolume.first(e.server()), ServerVolume.last(e.server()))) {
             VolumeRow volume = tables.volumes().require(held.volume());
             Lease free = new Lease(volume.lease().epoch(), Optional.empty());
-            tables.volumes().put(volume.id(), volume.withLease(free));
+            tables.put(Schema.VOLUMES, volume.id(), volume.withLease(free));
         }
         devices.forEach(device -> forget(tables, device.id()));
-        tables.servers().remove(e.server());
+        tables.remove(Schema.SERVERS, e.server());
         IdleChanges.forget(tables, e.server());
         return Outcome.DONE;
     }
@@ -56,7 +56,7 @@ final class RemovalChanges {
     }
 
     private static void forget(Tables tables, DeviceId device) {
-        tables.devices().remove(device);
-        tables.usage().remove(device);
+        tables.remove(Schema.DEVICES, device);
+        tables.remove(Schema.USAGE, device);
     }
 }

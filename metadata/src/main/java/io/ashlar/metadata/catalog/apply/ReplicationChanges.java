@@ -88,18 +88,17 @@ final class ReplicationChanges {
                 || (fenced && state.fence() != old.fence())) {
             publish(tables, row, fenced);
         }
-        state.reserved()
-                .forEach(space -> tables.table(Schema.REPLICA_SPACE).put(space.extent(), space));
-        tables.table(Schema.REPLICATIONS)
-                .put(
-                        row.name(),
-                        row.with(
-                                state.withPending(
-                                        state.pending()
-                                                .map(point ->
-                                                        point.id() == 0
-                                                                ? request(tables, row, point)
-                                                                : point))));
+        state.reserved().forEach(space -> tables.put(Schema.REPLICA_SPACE, space.extent(), space));
+        tables.put(
+                Schema.REPLICATIONS,
+                row.name(),
+                row.with(
+                        state.withPending(
+                                state.pending()
+                                        .map(point ->
+                                                point.id() == 0
+                                                        ? request(tables, row, point)
+                                                        : point))));
         return Outcome.DONE;
     }
 
@@ -120,13 +119,13 @@ final class ReplicationChanges {
             Map<String, String> labels = new HashMap<>(volume.labels());
             if (member) {
                 labels.put(ReplicationRow.LABEL, row.name());
-                tables.table(Schema.REPLICATED)
-                        .put(volume.id(), new ReplicatedVolume(row.name(), 0, 0, 0));
+                tables.put(
+                        Schema.REPLICATED, volume.id(), new ReplicatedVolume(row.name(), 0, 0, 0));
             } else {
                 labels.remove(ReplicationRow.LABEL);
-                tables.table(Schema.REPLICATED).remove(volume.id());
+                tables.remove(Schema.REPLICATED, volume.id());
             }
-            tables.volumes().put(volume.id(), volume.withLabels(labels));
+            tables.put(Schema.VOLUMES, volume.id(), volume.withLabels(labels));
         }
     }
 
@@ -134,17 +133,15 @@ final class ReplicationChanges {
     private static void publish(Tables tables, ReplicationRow row, boolean fenced) {
         for (VolumeRow volume : ReplicationRule.volumes(tables, row)) {
             Publications none = new Publications(volume.publications().changes(), List.of());
-            tables.volumes()
-                    .put(
-                            volume.id(),
-                            volume.published(
-                                    fenced
-                                            ? none.with(ReplicationRow.NODE, false, false)
-                                            : none.empty()));
-            tables.table(Schema.REPLICATED)
-                    .put(
-                            volume.id(),
-                            new ReplicatedVolume(row.name(), volume.lease().epoch(), 0, 0));
+            tables.put(
+                    Schema.VOLUMES,
+                    volume.id(),
+                    volume.published(
+                            fenced ? none.with(ReplicationRow.NODE, false, false) : none.empty()));
+            tables.put(
+                    Schema.REPLICATED,
+                    volume.id(),
+                    new ReplicatedVolume(row.name(), volume.lease().epoch(), 0, 0));
             RewriteChanges.countChange(tables, volume);
         }
     }
@@ -156,7 +153,7 @@ final class ReplicationChanges {
     private static void release(Tables tables, ReplicationRow row, List<ReplicationPoint> kept) {
         row.state()
                 .reserved()
-                .forEach(space -> tables.table(Schema.REPLICA_SPACE).remove(space.extent()));
+                .forEach(space -> tables.remove(Schema.REPLICA_SPACE, space.extent()));
         for (ReplicationPoint point : row.state().held()) {
             if (kept.contains(point)
                     || (point.kind() == ReplicationPoint.Kind.DIVERGED
@@ -231,8 +228,8 @@ final class ReplicationChanges {
             publish(tables, row, false);
         }
         setMembership(tables, row, false);
-        tables.table(Schema.REPLICATIONS).remove(row.name());
-        tables.table(Schema.PEER_SETTINGS).remove(row.name());
+        tables.remove(Schema.REPLICATIONS, row.name());
+        tables.remove(Schema.PEER_SETTINGS, row.name());
         if (e.volumes()) {
             row.volumes()
                     .forEach(id ->
@@ -251,7 +248,7 @@ final class ReplicationChanges {
         if (found.isEmpty()) {
             return new Outcome.Stale("replication group '" + e.name() + "' was deleted");
         }
-        tables.table(Schema.PEER_SETTINGS).put(e.name(), e.settings());
+        tables.put(Schema.PEER_SETTINGS, e.name(), e.settings());
         found.filter(row -> row.state().role().offers())
                 .ifPresent(row ->
                         groups.put(
@@ -268,11 +265,11 @@ final class ReplicationChanges {
         if (entry.isEmpty()) {
             return new Outcome.Stale("volume " + e.volume() + " is no longer replicated");
         }
-        tables.table(Schema.REPLICATED)
-                .put(
-                        e.volume(),
-                        new ReplicatedVolume(
-                                entry.get().group(), entry.get().fencedIn(), e.epoch(), e.seqs()));
+        tables.put(
+                Schema.REPLICATED,
+                e.volume(),
+                new ReplicatedVolume(
+                        entry.get().group(), entry.get().fencedIn(), e.epoch(), e.seqs()));
         return Outcome.DONE;
     }
 }

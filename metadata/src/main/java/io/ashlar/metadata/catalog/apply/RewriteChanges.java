@@ -45,8 +45,8 @@ final class RewriteChanges {
         Publications exclusive =
                 new Publications(volume.publications().changes(), List.of())
                         .with(RewriteRow.NODE, false, false);
-        tables.volumes().put(volume.id(), volume.published(exclusive).withLabels(labels));
-        tables.rewrites().put(volume.id(), row);
+        tables.put(Schema.VOLUMES, volume.id(), volume.published(exclusive).withLabels(labels));
+        tables.put(Schema.REWRITES, volume.id(), row);
         countChange(tables, volume);
     }
 
@@ -59,7 +59,7 @@ final class RewriteChanges {
         if (row.isEmpty()) {
             return new Stale("the rewrite of volume " + e.volume() + " or its snapshots changed");
         }
-        tables.rewrites().put(e.volume(), row.get().updated(e.progress(), e.atMillis()));
+        tables.put(Schema.REWRITES, e.volume(), row.get().updated(e.progress(), e.atMillis()));
         return Outcome.DONE;
     }
 
@@ -68,9 +68,9 @@ final class RewriteChanges {
         if (row.isEmpty()) {
             return new Stale("the rewrite of volume " + e.volume() + " changed");
         }
-        tables.requests().put(e.attempt(), e.volume());
+        tables.put(Schema.REQUESTS, e.attempt(), e.volume());
         if (e.end() == RewriteRow.End.FINISHED) {
-            tables.requests().put(row.get().id(), e.volume());
+            tables.put(Schema.REQUESTS, row.get().id(), e.volume());
         }
         remove(tables, tables.volumes().require(e.volume()));
         return Outcome.DONE;
@@ -84,8 +84,8 @@ final class RewriteChanges {
         Map<String, String> labels = new HashMap<>(volume.labels());
         labels.remove(RewriteRow.LABEL);
         VolumeRow now = volume.published(volume.publications().empty()).withLabels(labels);
-        tables.volumes().put(volume.id(), now);
-        tables.rewrites().remove(volume.id());
+        tables.put(Schema.VOLUMES, volume.id(), now);
+        tables.remove(Schema.REWRITES, volume.id());
         countChange(tables, volume);
         return now;
     }
@@ -96,7 +96,7 @@ final class RewriteChanges {
     static void countChange(Tables tables, VolumeRow before) {
         long changes = before.publications().changes();
         if (tables.table(Schema.REWRITE_CHANGES).get(before.id()).orElse(0L) == changes) {
-            tables.table(Schema.REWRITE_CHANGES).put(before.id(), changes + 1);
+            tables.put(Schema.REWRITE_CHANGES, before.id(), changes + 1);
         }
     }
 }

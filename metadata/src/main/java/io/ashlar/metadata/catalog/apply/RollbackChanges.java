@@ -7,6 +7,7 @@ import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +24,7 @@ final class RollbackChanges {
     static Outcome flushed(Tables tables, Event.FlushesRecorded e) {
         for (ExtentFlush flush : e.flushes()) {
             RollbackRule.advanced(tables, flush)
-                    .ifPresent(row -> tables.extents().put(row.id(), row));
+                    .ifPresent(row -> tables.put(Schema.EXTENTS, row.id(), row));
         }
         return Outcome.DONE;
     }
@@ -33,17 +34,16 @@ final class RollbackChanges {
         for (InSyncMirror mirror : e.mirrors()) {
             RollbackRule.extentOf(tables, e.device(), mirror)
                     .ifPresent(row -> {
-                        tables.extents().put(row.id(), row.withRolledBack(mirror.mirror()));
+                        tables.put(Schema.EXTENTS, row.id(), row.withRolledBack(mirror.mirror()));
                         volumes.add(row.volume());
                     });
         }
         for (VolumeId id : volumes) {
             VolumeRow volume = tables.volumes().require(id);
-            tables.volumes()
-                    .put(
-                            id,
-                            volume.withLease(
-                                    new Lease(volume.lease().epoch() + 1, Optional.empty())));
+            tables.put(
+                    Schema.VOLUMES,
+                    id,
+                    volume.withLease(new Lease(volume.lease().epoch() + 1, Optional.empty())));
         }
         return Outcome.DONE;
     }

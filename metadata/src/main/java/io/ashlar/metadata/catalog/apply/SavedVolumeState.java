@@ -33,8 +33,10 @@ final class SavedVolumeState {
                         SelectorRule.assignments(tables, id),
                         tables.backups().get(id),
                         tables.rewrites().get(id).filter(row -> row.progress().mixed()));
-        tables.volumes()
-                .put(id, RewriteChanges.remove(tables, volume).withNames(volume.name(), List.of()));
+        tables.put(
+                Schema.VOLUMES,
+                id,
+                RewriteChanges.remove(tables, volume).withNames(volume.name(), List.of()));
         ScheduleChanges.forget(tables, id);
 
         SelectorChanges.forget(tables, id);
@@ -64,12 +66,12 @@ final class SavedVolumeState {
                                 .toList()
                         : List.of();
         VolumeRow named = volume.withNames(volume.name(), former);
-        tables.volumes().put(id, named);
+        tables.put(Schema.VOLUMES, id, named);
         // Without a heartbeat, the rewrite counts as interrupted.
         saved.rewrite()
                 .ifPresent(
                         row -> RewriteChanges.put(tables, named, row.updated(row.progress(), 0)));
-        saved.lastBackup().ifPresent(row -> tables.backups().put(id, row));
+        saved.lastBackup().ifPresent(row -> tables.put(Schema.BACKUPS, id, row));
         saved.schedules().forEach(row -> restore(tables, id, row, atMillis));
         SelectorChanges.put(tables, id, saved.assignments());
         if (!saved.assignments().isEmpty() && SelectorQueue.revision(tables) == 0) {
@@ -96,14 +98,16 @@ final class SavedVolumeState {
                 // come back for. The rules of a time zone may differ between peers, and must
                 // not be used here.
                 boolean zoned = saved.settings().calendar().isPresent();
-                tables.schedules()
-                        .put(id, row.at(zoned ? atMillis : row.recurrence().latest(atMillis)));
+                tables.put(
+                        Schema.SCHEDULES,
+                        id,
+                        row.at(zoned ? atMillis : row.recurrence().latest(atMillis)));
             }
             // The time exceeds every earlier epoch, which fences a run from before the deletion.
-            case JobRow row -> tables.jobs().put(id, row.with(row.state().inEpoch(atMillis)));
+            case JobRow row -> tables.put(Schema.JOBS, id, row.with(row.state().inEpoch(atMillis)));
         }
         if (saved.adminOnly()) {
-            tables.table(Schema.PROTECTED_JOBS).put(id, id);
+            tables.put(Schema.PROTECTED_JOBS, id, id);
         }
     }
 }

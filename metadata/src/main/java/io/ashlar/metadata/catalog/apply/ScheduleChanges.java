@@ -15,6 +15,7 @@ import io.ashlar.metadata.model.Schedule;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.util.List;
 import java.util.Optional;
@@ -88,8 +89,8 @@ final class ScheduleChanges {
 
     static void putRow(Tables tables, Schedule schedule) {
         switch (schedule) {
-            case ScheduleRow row -> tables.schedules().put(row.id(), row);
-            case JobRow row -> tables.jobs().put(row.id(), row);
+            case ScheduleRow row -> tables.put(Schema.SCHEDULES, row.id(), row);
+            case JobRow row -> tables.put(Schema.JOBS, row.id(), row);
         }
     }
 
@@ -118,7 +119,7 @@ final class ScheduleChanges {
     /** Removes a schedule of any kind, if it exists. */
     static void remove(Tables tables, long id) {
         tables.jobs().get(id).ifPresent(job -> JobChanges.remove(tables, job));
-        tables.schedules().get(id).ifPresent(_ -> tables.schedules().remove(id));
+        tables.schedules().get(id).ifPresent(_ -> tables.remove(Schema.SCHEDULES, id));
         VolumeSchedules.setCalendar(tables, id, Optional.empty());
     }
 
@@ -131,7 +132,7 @@ final class ScheduleChanges {
         if (StorageQuotaRule.exceededWhenApplied(tables, schedule.get(), e)) {
             return new Stale("a quota no longer allows the snapshots of schedule " + e.schedule());
         }
-        tables.schedules().put(e.schedule(), schedule.get().at(e.moment()));
+        tables.put(Schema.SCHEDULES, e.schedule(), schedule.get().at(e.moment()));
         SnapshotChanges.put(tables, e.snapshots());
         return Outcome.DONE;
     }
@@ -142,7 +143,7 @@ final class ScheduleChanges {
         if (schedule.isEmpty()) {
             return new Stale("schedule " + e.schedule() + " changed");
         }
-        tables.schedules().put(e.schedule(), schedule.get().at(e.moment()).with(e.reason()));
+        tables.put(Schema.SCHEDULES, e.schedule(), schedule.get().at(e.moment()).with(e.reason()));
         return Outcome.DONE;
     }
 
@@ -163,7 +164,7 @@ final class ScheduleChanges {
         tables.schedules()
                 .get(snapshot.schedule())
                 .filter(row -> !row.failure().equals(reason))
-                .ifPresent(row -> tables.schedules().put(row.id(), row.with(reason)));
+                .ifPresent(row -> tables.put(Schema.SCHEDULES, row.id(), row.with(reason)));
     }
 
     /** Removes a deleted volume from all schedules. A schedule is removed with its last volume. */
@@ -178,6 +179,6 @@ final class ScheduleChanges {
             }
             putRow(tables, row.without(volume));
         }
-        tables.backups().remove(volume);
+        tables.remove(Schema.BACKUPS, volume);
     }
 }

@@ -77,15 +77,14 @@ record ScheduleIndex(Tables tables) {
     private void add(Indexed row) {
         ScheduleCounts.add(tables, row.counter(), 1);
         for (VolumeId volume : row.volumes()) {
-            tables.table(Schema.VOLUME_SCHEDULES)
-                    .put(new VolumeSchedule(volume, row.id()), row.id());
+            tables.put(Schema.VOLUME_SCHEDULES, new VolumeSchedule(volume, row.id()), row.id());
         }
     }
 
     private void remove(Indexed row) {
         ScheduleCounts.add(tables, row.counter(), -1);
         for (VolumeId volume : row.volumes()) {
-            tables.table(Schema.VOLUME_SCHEDULES).remove(new VolumeSchedule(volume, row.id()));
+            tables.remove(Schema.VOLUME_SCHEDULES, new VolumeSchedule(volume, row.id()));
         }
     }
 

@@ -25,7 +25,7 @@ final class SelectorChanges {
             return new Outcome.Stale("another selector was created meanwhile");
         }
         long id = before.map(SelectorRow::id).orElseGet(() -> VolumeChanges.allocateId(tables));
-        tables.table(Schema.SELECTORS).put(id, new SelectorRow(id, e.labels(), e.settings()));
+        tables.put(Schema.SELECTORS, id, new SelectorRow(id, e.labels(), e.settings()));
         SelectorQueue.restartScan(tables);
         return Outcome.DONE;
     }
@@ -34,7 +34,7 @@ final class SelectorChanges {
         if (tables.table(Schema.SELECTORS).get(e.id()).isEmpty()) {
             return new Outcome.Stale("selector " + e.id() + " is gone");
         }
-        tables.table(Schema.SELECTORS).remove(e.id());
+        tables.remove(Schema.SELECTORS, e.id());
         SelectorQueue.restartScan(tables);
         return Outcome.DONE;
     }
@@ -113,9 +113,9 @@ final class SelectorChanges {
             return;
         }
         if (assignments.isEmpty()) {
-            tables.table(Schema.SELECTED).remove(volume);
+            tables.remove(Schema.SELECTED, volume);
         } else {
-            tables.table(Schema.SELECTED).put(volume, new SelectedVolume(volume, assignments));
+            tables.put(Schema.SELECTED, volume, new SelectedVolume(volume, assignments));
         }
     }
 }

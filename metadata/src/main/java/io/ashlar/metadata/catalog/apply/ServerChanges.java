@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -44,15 +45,17 @@ final class ServerChanges {
         // Draining flags, maintenance mode, NVMe ports and device classes survive a restart, even
         // if they were set after this event was planned.
         boolean draining = known.filter(ServerRow::draining).isPresent();
-        tables.servers()
-                .put(
-                        next.id(),
-                        next.withDraining(draining)
-                                .withMaintenance(known.flatMap(ServerRow::maintenance))
-                                .withNvme(known.flatMap(ServerRow::nvme)));
+        tables.put(
+                Schema.SERVERS,
+                next.id(),
+                next.withDraining(draining)
+                        .withMaintenance(known.flatMap(ServerRow::maintenance))
+                        .withNvme(known.flatMap(ServerRow::nvme)));
         for (DeviceRow d : e.devices()) {
-            tables.devices()
-                    .put(d.id(), tables.devices().get(d.id()).map(d::withSettingsOf).orElse(d));
+            tables.put(
+                    Schema.DEVICES,
+                    d.id(),
+                    tables.devices().get(d.id()).map(d::withSettingsOf).orElse(d));
         }
         return new Applied(new Answer.Registered(tables.cluster().id().orElseThrow()));
     }
@@ -76,7 +79,7 @@ final class ServerChanges {
             }
             port = Optional.of(new NvmePort(e.address().get(), slot.getAsInt()));
         }
-        tables.servers().put(id, row.get().withNvme(port));
+        tables.put(Schema.SERVERS, id, row.get().withNvme(port));
         return Outcome.DONE;
     }
 
@@ -106,7 +109,7 @@ final class ServerChanges {
         return Outcome.change(
                 found,
                 "the device was changed or removed meanwhile",
-                row -> tables.devices().put(row.id(), change.apply(row)));
+                row -> tables.put(Schema.DEVICES, row.id(), change.apply(row)));
     }
 
     static Outcome draining(Tables tables, Event.ServerDraining e) {
@@ -114,7 +117,7 @@ final class ServerChanges {
         if (row.isEmpty()) {
             return new Stale("server " + e.server() + " is not registered");
         }
-        tables.servers().put(e.server(), row.get().withDraining(e.draining()));
+        tables.put(Schema.SERVERS, e.server(), row.get().withDraining(e.draining()));
         return Outcome.DONE;
     }
 
@@ -129,7 +132,7 @@ final class ServerChanges {
         if (enters && !e.others().containsAll(MaintenanceRule.inMaintenance(tables))) {
             return new Stale("another server entered maintenance mode meanwhile");
         }
-        tables.servers().put(e.server(), next);
+        tables.put(Schema.SERVERS, e.server(), next);
         return Outcome.DONE;
     }
 
@@ -148,7 +151,7 @@ final class ServerChanges {
         if (row.isEmpty()) {
             return new Stale("server " + id + " is not " + from + " with that nonce");
         }
-        tables.servers().put(id, row.get().withState(to));
+        tables.put(Schema.SERVERS, id, row.get().withState(to));
         return Outcome.DONE;
     }
 }

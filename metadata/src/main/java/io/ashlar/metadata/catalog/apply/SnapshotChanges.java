@@ -27,7 +27,8 @@ final class SnapshotChanges {
                 || !fit(tables, e.expected(), e.snapshots())) {
             return new Stale("the id counters or a volume changed");
         }
-        tables.requests().put(e.request(), new VolumeId(e.snapshots().getFirst().id().value()));
+        tables.put(
+                Schema.REQUESTS, e.request(), new VolumeId(e.snapshots().getFirst().id().value()));
         put(tables, e.snapshots());
         return new Applied(new Answer.Snapshots(e.snapshots()));
     }
@@ -43,8 +44,8 @@ final class SnapshotChanges {
         Counters next = tables.cluster().next();
         tables.putCluster(tables.cluster().withNext(next.afterSnapshots(planned.size())));
         for (SnapshotRow row : planned) {
-            tables.snapshots().put(row.key(), row);
-            tables.table(Schema.PLANNED).put(row.id(), row.volume());
+            tables.put(Schema.SNAPSHOTS, row.key(), row);
+            tables.put(Schema.PLANNED, row.id(), row.volume());
             CloneReferences.acquire(tables, row.origin());
         }
     }
@@ -77,8 +78,8 @@ final class SnapshotChanges {
         if (cut.group().isPresent()) {
             SnapshotGroupChanges.recordPoint(tables, cut);
         } else {
-            tables.snapshots().put(cut.key(), cut);
-            tables.table(Schema.PLANNED).remove(e.snapshot());
+            tables.put(Schema.SNAPSHOTS, cut.key(), cut);
+            tables.remove(Schema.PLANNED, e.snapshot());
             ScheduleChanges.recordResult(tables, cut, "");
         }
         return Outcome.DONE;
@@ -101,7 +102,7 @@ final class SnapshotChanges {
         if (row.isEmpty()) {
             return new Stale("snapshot " + e.snapshot() + " is gone, or was published meanwhile");
         }
-        tables.snapshots().put(row.get().key(), row.get().withPublications(e.next()));
+        tables.put(Schema.SNAPSHOTS, row.get().key(), row.get().withPublications(e.next()));
         return new Applied(Views.answer(tables, e.volume()));
     }
 
@@ -112,18 +113,18 @@ final class SnapshotChanges {
             return new Stale("snapshot " + key + " is gone, or was labelled meanwhile");
         }
         if (e.next().labels().isEmpty()) {
-            tables.table(Schema.SNAPSHOT_LABELS).remove(key);
+            tables.remove(Schema.SNAPSHOT_LABELS, key);
         } else {
-            tables.table(Schema.SNAPSHOT_LABELS).put(key, e.next());
+            tables.put(Schema.SNAPSHOT_LABELS, key, e.next());
         }
         return Outcome.DONE;
     }
 
     /** Removes a snapshot's rows, and records their removal. */
     static void end(Tables tables, SnapshotRow row) {
-        tables.snapshots().remove(row.key());
-        tables.table(Schema.SNAPSHOT_LABELS).remove(row.key());
-        tables.table(Schema.PLANNED).remove(row.id());
+        tables.remove(Schema.SNAPSHOTS, row.key());
+        tables.remove(Schema.SNAPSHOT_LABELS, row.key());
+        tables.remove(Schema.PLANNED, row.id());
         EndedSnapshots.add(tables, row.key());
     }
 }

@@ -30,21 +30,25 @@ final class SnapshotGroupChanges {
             return new Stale("snapshot " + e.snapshot() + " or its volume's lease changed");
         }
         SnapshotGroup group = row.get().group().orElseThrow();
-        tables.snapshots().put(row.get().key(), row.get().inGroup(group.at(e.stage(), e.epoch())));
+        tables.put(
+                Schema.SNAPSHOTS,
+                row.get().key(),
+                row.get().inGroup(group.at(e.stage(), e.epoch())));
         return new Applied(SnapshotGroups.answer(tables, group.first()));
     }
 
     /** Records one snapshot point of a group. The last one marks the whole group as taken. */
     static void recordPoint(Tables tables, SnapshotRow row) {
         SnapshotGroup group = row.group().orElseThrow();
-        tables.snapshots().put(row.key(), row.inGroup(group.at(Stage.CUT, group.epoch())));
+        tables.put(Schema.SNAPSHOTS, row.key(), row.inGroup(group.at(Stage.CUT, group.epoch())));
         List<SnapshotRow> all = SnapshotGroups.planned(tables, group.first());
         if (all.stream().allMatch(each -> !each.cuts().isEmpty())) {
             ScheduleChanges.recordResult(tables, row, "");
             for (SnapshotRow each : all) {
                 SnapshotGroup of = each.group().orElseThrow();
-                tables.snapshots().put(each.key(), each.inGroup(of.at(Stage.TAKEN, of.epoch())));
-                tables.table(Schema.PLANNED).remove(each.id());
+                tables.put(
+                        Schema.SNAPSHOTS, each.key(), each.inGroup(of.at(Stage.TAKEN, of.epoch())));
+                tables.remove(Schema.PLANNED, each.id());
             }
         }
     }

@@ -30,8 +30,8 @@ final class SourceChanges {
             return creation;
         }
         VolumeId id = view.volume().id();
-        tables.volumes().put(id, view.volume().withOrigin(Optional.of(Origin.external(id))));
-        tables.table(Schema.SOURCES).put(id, row.of(id));
+        tables.put(Schema.VOLUMES, id, view.volume().withOrigin(Optional.of(Origin.external(id))));
+        tables.put(Schema.SOURCES, id, row.of(id));
         return new Applied(new Answer.Volume(Views.ofNew(tables, id)));
     }
 
@@ -52,7 +52,7 @@ final class SourceChanges {
                             Optional.empty(),
                             SourceProgress.initial(List.of()),
                             0);
-            tables.table(Schema.SOURCES).put(row.volume(), row);
+            tables.put(Schema.SOURCES, row.volume(), row);
         }
     }
 
@@ -73,7 +73,8 @@ final class SourceChanges {
         if (volume.isEmpty()) {
             return new Stale("volume " + e.volume() + " is gone or has no source");
         }
-        tables.volumes().put(e.volume(), volume.get().withOrigin(Optional.empty()).asOutgrown());
+        tables.put(
+                Schema.VOLUMES, e.volume(), volume.get().withOrigin(Optional.empty()).asOutgrown());
         return Outcome.DONE;
     }
 }

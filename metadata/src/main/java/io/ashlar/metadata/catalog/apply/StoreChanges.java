@@ -16,7 +16,7 @@ final class StoreChanges {
         if (obstacle.isPresent()) {
             return new Outcome.Stale(obstacle.get());
         }
-        tables.table(Schema.STORES).put(e.row().name(), e.row());
+        tables.put(Schema.STORES, e.row().name(), e.row());
         return Outcome.DONE;
     }
 
@@ -29,7 +29,7 @@ final class StoreChanges {
                 .isEmpty()) {
             return new Outcome.Stale("store " + e.name() + " has changed, or is in use");
         }
-        tables.table(Schema.STORES).remove(e.name());
+        tables.remove(Schema.STORES, e.name());
         return Outcome.DONE;
     }
 
@@ -39,9 +39,9 @@ final class StoreChanges {
             return new Outcome.Stale(obstacle.get());
         }
         if (e.removed()) {
-            tables.table(Schema.VERIFICATIONS).remove(e.row().location());
+            tables.remove(Schema.VERIFICATIONS, e.row().location());
         } else {
-            tables.table(Schema.VERIFICATIONS).put(e.row().location(), e.row());
+            tables.put(Schema.VERIFICATIONS, e.row().location(), e.row());
         }
         return Outcome.DONE;
     }
@@ -52,7 +52,7 @@ final class StoreChanges {
             VerificationRow.Claim claim = row.claim();
             if (claim.running() && claim.runner() == runner) {
                 VerificationRow released = row.with(claim.ended(claim.atMillis(), claim.failure()));
-                tables.table(Schema.VERIFICATIONS).put(row.location(), released.next(row.store()));
+                tables.put(Schema.VERIFICATIONS, row.location(), released.next(row.store()));
             }
         }
     }

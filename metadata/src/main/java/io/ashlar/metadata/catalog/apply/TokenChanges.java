@@ -34,7 +34,7 @@ final class TokenChanges {
             return new Stale("another token was created meanwhile");
         }
         TokenRow token = e.token().withId(VolumeChanges.allocateId(tables));
-        tables.tokens().put(token.id(), token);
+        tables.put(Schema.TOKENS, token.id(), token);
         if (token.metered()) {
             QuotaRule.meter(tables, token.prefix());
         }
@@ -47,7 +47,7 @@ final class TokenChanges {
         if (token.isEmpty()) {
             return new Stale("token " + e.token() + " is gone");
         }
-        tables.tokens().put(e.token(), token.get());
+        tables.put(Schema.TOKENS, e.token(), token.get());
         return new Applied(TokenRule.answer(tables, List.of(token.get()), e.atMillis()));
     }
 
@@ -56,11 +56,11 @@ final class TokenChanges {
         if (token.isEmpty()) {
             return new Stale("token " + e.token() + " is gone");
         }
-        tables.tokens().remove(e.token());
+        tables.remove(Schema.TOKENS, e.token());
         String prefix = token.get().prefix();
         if (tables.tokens().rows().stream()
                 .noneMatch(row -> row.metered() && row.prefix().equals(prefix))) {
-            tables.table(Schema.PREFIX_USAGE).remove(prefix);
+            tables.remove(Schema.PREFIX_USAGE, prefix);
         }
         OperationChanges.forget(tables, e.token());
         Receipts.sweep(tables);

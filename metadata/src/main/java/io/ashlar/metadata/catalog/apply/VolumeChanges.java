@@ -45,7 +45,7 @@ final class VolumeChanges {
         if (!volume.origin().map(from -> CloneReferences.canClone(tables, from)).orElse(true)) {
             return new Stale("the origin of volume '" + volume.name() + "' was deleted meanwhile");
         }
-        tables.requests().put(e.request(), volume.id());
+        tables.put(Schema.REQUESTS, e.request(), volume.id());
         addName(tables, volume.name(), volume);
         add(tables, volume, e.extents(), e.locations());
         CloneReferences.acquire(tables, volume.origin());
@@ -53,7 +53,7 @@ final class VolumeChanges {
     }
 
     static Outcome requestsExpired(Tables tables, Event.RequestsExpired e) {
-        e.requests().forEach(tables.requests()::remove);
+        e.requests().forEach(tables.table(Schema.REQUESTS)::remove);
         return Outcome.DONE;
     }
 
@@ -63,13 +63,13 @@ final class VolumeChanges {
         tables.putCluster(
                 tables.cluster()
                         .withNext(tables.cluster().next().after(extents.size(), locations.size())));
-        tables.volumes().put(volume.id(), volume);
+        tables.put(Schema.VOLUMES, volume.id(), volume);
         put(tables, volume, extents, locations);
     }
 
     private static void put(
             Tables tables, VolumeRow volume, List<ExtentRow> extents, List<LocationRow> locations) {
-        extents.forEach(extent -> tables.extents().put(extent.id(), extent));
+        extents.forEach(extent -> tables.put(Schema.EXTENTS, extent.id(), extent));
         for (LocationRow location : locations) {
             int index = tables.extents().require(location.extent()).index();
             MirrorChanges.add(tables, location, volume.extentSize(index));
@@ -95,12 +95,12 @@ final class VolumeChanges {
         long more = volume.extentSize(last) - before.extentSize(last);
         for (MirrorId mirror : tables.extents().require(before.extents().get(last)).mirrors()) {
             DeviceId device = tables.locations().require(mirror).device();
-            tables.usage().put(device, tables.usage().require(device).grown(more));
+            tables.put(Schema.USAGE, device, tables.usage().require(device).grown(more));
         }
         tables.putCluster(
                 tables.cluster()
                         .withNext(e.expected().after(e.extents().size(), e.locations().size())));
-        tables.volumes().put(volume.id(), volume);
+        tables.put(Schema.VOLUMES, volume.id(), volume);
         put(tables, volume, e.extents(), e.locations());
         return new Applied(Views.answer(tables, volume.id()));
     }
@@ -115,7 +115,7 @@ final class VolumeChanges {
             return new Stale("volume " + e.volume() + " is gone, or was published meanwhile");
         }
         LossReports.published(tables, row.get(), e.next());
-        tables.volumes().put(e.volume(), row.get().published(e.next()));
+        tables.put(Schema.VOLUMES, e.volume(), row.get().published(e.next()));
         return new Applied(Views.answer(tables, e.volume()));
     }
 
@@ -129,7 +129,7 @@ final class VolumeChanges {
         if (row.isEmpty()) {
             return new Stale("volume " + e.volume() + " is gone, or was changed meanwhile");
         }
-        tables.volumes().put(e.volume(), row.get().withPolicy(e.next()));
+        tables.put(Schema.VOLUMES, e.volume(), row.get().withPolicy(e.next()));
         return new Applied(Views.answer(tables, e.volume()));
     }
 
@@ -140,23 +140,23 @@ final class VolumeChanges {
             for (MirrorId mirror : extent.mirrors()) {
                 MirrorChanges.remove(tables, mirror, volume.extentSize(extent.index()));
             }
-            tables.extents().remove(id);
+            tables.remove(Schema.EXTENTS, id);
             IdleChanges.forget(tables, id);
         }
         IdentityChanges.remove(tables, volume.id());
         putSettings(tables, volume.id(), Map.of());
-        tables.table(Schema.REWRITE_CHANGES).remove(volume.id());
-        tables.volumes().remove(volume.id());
+        tables.remove(Schema.REWRITE_CHANGES, volume.id());
+        tables.remove(Schema.VOLUMES, volume.id());
     }
 
     /** Gives a name to a volume, and charges it to the quotas that cover the name. */
     static void addName(Tables tables, String name, VolumeRow volume) {
-        tables.names().put(name, volume.id());
+        tables.put(Schema.NAMES, name, volume.id());
         QuotaRule.charge(tables, name, volume.sizeBytes(), 1);
     }
 
     static void removeName(Tables tables, VolumeRow volume) {
-        tables.names().remove(volume.name());
+        tables.remove(Schema.NAMES, volume.name());
         QuotaRule.charge(tables, volume.name(), -volume.sizeBytes(), -1);
     }
 
@@ -186,8 +186,10 @@ final class VolumeChanges {
         if (volume.isEmpty() || !SettingsRule.stored(tables, id).equals(e.expected())) {
             return new Stale("volume " + id + " is gone, or was changed meanwhile");
         }
-        tables.volumes()
-                .put(id, volume.get().withPolicy(e.policy().next()).withLabels(e.labels().next()));
+        tables.put(
+                Schema.VOLUMES,
+                id,
+                volume.get().withPolicy(e.policy().next()).withLabels(e.labels().next()));
         putSettings(tables, id, e.next());
         SettingsRule.changed(tables);
         return new Applied(Views.answer(tables, id));
@@ -195,9 +197,9 @@ final class VolumeChanges {
 
     static void putSettings(Tables tables, VolumeId volume, Map<String, String> settings) {
         if (!settings.isEmpty()) {
-            tables.table(Schema.VOLUME_SETTINGS).put(volume, new SettingsRow(volume, settings));
+            tables.put(Schema.VOLUME_SETTINGS, volume, new SettingsRow(volume, settings));
         } else if (!SettingsRule.stored(tables, volume).isEmpty()) {
-            tables.table(Schema.VOLUME_SETTINGS).remove(volume);
+            tables.remove(Schema.VOLUME_SETTINGS, volume);
         }
     }
 }

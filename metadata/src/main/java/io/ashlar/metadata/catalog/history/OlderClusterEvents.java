@@ -25,8 +25,8 @@ public final class OlderClusterEvents {
     public static void keepIfImportant(Tables tables, NewsRow row) {
         if (isImportant(row)) {
             long slot = tables.table(Schema.OLDER_NEWS_SLOT).get(NEXT).orElse(0L);
-            tables.table(Schema.OLDER_NEWS).put(slot, row);
-            tables.table(Schema.OLDER_NEWS_SLOT).put(NEXT, (slot + 1) % MAX_ROWS);
+            tables.put(Schema.OLDER_NEWS, slot, row);
+            tables.put(Schema.OLDER_NEWS_SLOT, NEXT, (slot + 1) % MAX_ROWS);
         }
     }
 

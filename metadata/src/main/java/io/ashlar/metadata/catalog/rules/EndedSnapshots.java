@@ -28,7 +28,7 @@ public final class EndedSnapshots {
     /** Counts and records a removed snapshot. */
     public static void add(Tables tables, SnapshotKey key) {
         long number = tables.cluster().snapshotsEnded();
-        tables.table(Schema.ENDED).put(number % CAPACITY, new EndedSnapshot(number, key));
+        tables.put(Schema.ENDED, number % CAPACITY, new EndedSnapshot(number, key));
         tables.putCluster(tables.cluster().withSnapshotsEnded(1));
     }
 

@@ -54,7 +54,7 @@ public final class HostKeyRule {
     public static void set(Tables tables, String host, Optional<HostKeyRow> row) {
         Table<String, HostKeyRow> keys = tables.table(Schema.HOST_KEYS);
         row.ifPresentOrElse(next -> keys.put(host, next), () -> keys.remove(host));
-        tables.table(Schema.HOST_KEY_CHANGES).put(COUNT, changes(tables) + 1);
+        tables.put(Schema.HOST_KEY_CHANGES, COUNT, changes(tables) + 1);
     }
 
     /** Removes the keys of the machines that the next list lacks, or has replaced. */

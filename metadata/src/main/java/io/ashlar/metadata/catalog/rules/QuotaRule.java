@@ -39,7 +39,7 @@ public final class QuotaRule {
     /** Starts counting under a prefix, which reads its volumes once. */
     public static void meter(Tables tables, String prefix) {
         if (tables.table(Schema.PREFIX_USAGE).get(prefix).isEmpty()) {
-            tables.table(Schema.PREFIX_USAGE).put(prefix, count(tables, prefix));
+            tables.put(Schema.PREFIX_USAGE, prefix, count(tables, prefix));
         }
     }
 

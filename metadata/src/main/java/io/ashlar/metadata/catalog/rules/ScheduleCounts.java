@@ -44,9 +44,9 @@ public final class ScheduleCounts {
     public static void add(Tables tables, String counter, int more) {
         long count = get(tables, counter) + more;
         if (count == 0) {
-            tables.table(Schema.SCHEDULE_COUNTS).remove(counter);
+            tables.remove(Schema.SCHEDULE_COUNTS, counter);
         } else {
-            tables.table(Schema.SCHEDULE_COUNTS).put(counter, count);
+            tables.put(Schema.SCHEDULE_COUNTS, counter, count);
         }
     }
 

@@ -76,7 +76,7 @@ public final class SelectorQueue {
     public static void add(Tables tables, VolumeId volume) {
         if (revision(tables) > 0) {
             long version = version(tables, volume);
-            tables.table(Schema.SELECTOR_QUEUE).put(volume, version + 1);
+            tables.put(Schema.SELECTOR_QUEUE, volume, version + 1);
             if (version == 0) {
                 put(tables, QUEUED, get(tables, QUEUED) + 1);
             }
@@ -85,7 +85,7 @@ public final class SelectorQueue {
 
     public static void remove(Tables tables, VolumeId volume) {
         if (version(tables, volume) != 0) {
-            tables.table(Schema.SELECTOR_QUEUE).remove(volume);
+            tables.remove(Schema.SELECTOR_QUEUE, volume);
             put(tables, QUEUED, get(tables, QUEUED) - 1);
         }
     }
@@ -106,6 +106,6 @@ public final class SelectorQueue {
     }
 
     private static void put(Tables tables, String name, long value) {
-        tables.table(Schema.SELECTOR_PROGRESS).put(name, value);
+        tables.put(Schema.SELECTOR_PROGRESS, name, value);
     }
 }

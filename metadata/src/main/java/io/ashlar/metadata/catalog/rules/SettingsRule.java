@@ -37,7 +37,7 @@ public final class SettingsRule {
 
     /** Records that an existing volume has changed a setting outside its policy. */
     public static void changed(Tables tables) {
-        tables.table(Schema.COMPRESSION_CHANGES).put(COUNT, changes(tables) + 1);
+        tables.put(Schema.COMPRESSION_CHANGES, COUNT, changes(tables) + 1);
     }
 
     private static long changes(TablesView tables) {

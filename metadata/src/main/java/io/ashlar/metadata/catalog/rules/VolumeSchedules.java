@@ -105,9 +105,9 @@ public final class VolumeSchedules {
     public static void setCalendar(
             Tables tables, long schedule, Optional<ScheduleCalendar> calendar) {
         if (calendar.isPresent()) {
-            tables.table(Schema.CALENDARS).put(schedule, calendar.get());
+            tables.put(Schema.CALENDARS, schedule, calendar.get());
         } else if (findCalendar(tables, schedule).isPresent()) {
-            tables.table(Schema.CALENDARS).remove(schedule);
+            tables.remove(Schema.CALENDARS, schedule);
         }
     }
 
