@@ -1,7 +1,10 @@
 package io.ashlar.metadata.codec;
 
+import static java.util.Map.entry;
+
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.value.Records;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -26,14 +29,10 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.model.replication.settings.MemberSchedule;
-import io.ashlar.metadata.proto.Events;
-import io.ashlar.metadata.proto.Members;
-import io.ashlar.metadata.proto.ProblemMessages;
-import io.ashlar.metadata.proto.ReplicationRows;
-import io.ashlar.metadata.proto.Requests;
-import io.ashlar.metadata.proto.Rows;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -46,21 +45,36 @@ import java.util.function.Function;
  */
 final class HandwrittenConversions {
 
+    /**
+     * For each type, the class whose static methods {@code encode} and {@code decode} convert it.
+     */
+    private static final Map<Class<?>, Class<?>> CODECS =
+            Map.ofEntries(
+                    entry(UUID.class, RowCodec.class),
+                    entry(Publications.Publication.class, RowCodec.class),
+                    entry(SnapshotRow.class, RowCodec.class),
+                    entry(VolumeRow.class, VolumeCodec.class),
+                    entry(VolumePolicy.class, VolumeCodec.class),
+                    entry(ExtentRow.class, ExtentCodec.class),
+                    entry(LocationRow.class, ExtentCodec.class),
+                    entry(ExtentCut.class, ExtentCodec.class),
+                    entry(ScheduleRow.class, ScheduleCodec.class),
+                    entry(JobRow.class, ScheduleCodec.class),
+                    entry(MemberSchedule.class, ScheduleCodec.class),
+                    entry(TableRow.class, TableRowCodec.class),
+                    entry(Command.class, CommandCodec.class),
+                    entry(Event.class, EventCodec.class),
+                    entry(Command.MemberChange.class, MemberCodec.class),
+                    entry(Query.ListSnapshots.class, SnapshotCodec.class),
+                    entry(Answer.MirrorsOn.class, SnapshotCodec.class),
+                    entry(ServerLoad.MirrorSize.class, ReportCodec.class),
+                    entry(ServerReport.VolumeUse.class, ReportCodec.class),
+                    entry(MirrorCheck.class, ReportCodec.class),
+                    entry(Problem.class, ReportCodec.class));
+
     private HandwrittenConversions() {}
 
     static Optional<Conversion> of(Class<?> type) {
-        return type.isEnum() ? numberedConstant(type) : row(type).or(() -> message(type));
-    }
-
-    private static <V, P> Optional<Conversion> of(
-            Class<V> type, Class<P> wire, Function<V, P> encode, Function<P, V> decode) {
-        return Optional.of(Conversion.of(type, wire, encode, decode));
-    }
-
-    private static Optional<Conversion> row(Class<?> type) {
-        if (type == UUID.class) {
-            return of(UUID.class, Rows.Uuid.class, RowCodec::encode, RowCodec::decode);
-        }
         if (type == Duration.class) {
             return of(
                     Duration.class, Long.class, TimeUnit.MILLISECONDS::convert, Duration::ofMillis);
@@ -68,141 +82,27 @@ final class HandwrittenConversions {
         if (type == MasterId.class) {
             return of(MasterId.class, String.class, MasterId::toString, MasterId::parse);
         }
-        if (type == VolumeRow.class) {
-            return of(
-                    VolumeRow.class,
-                    Rows.VolumeRow.class,
-                    VolumeCodec::encode,
-                    VolumeCodec::decode);
-        }
-        if (type == VolumePolicy.class) {
-            return of(
-                    VolumePolicy.class,
-                    Rows.Policy.class,
-                    VolumeCodec::encode,
-                    VolumeCodec::decode);
-        }
-        if (type == ExtentRow.class) {
-            return of(
-                    ExtentRow.class,
-                    Rows.ExtentRow.class,
-                    ExtentCodec::encode,
-                    ExtentCodec::decode);
-        }
-        if (type == LocationRow.class) {
-            return of(
-                    LocationRow.class,
-                    Rows.LocationRow.class,
-                    ExtentCodec::encode,
-                    ExtentCodec::decode);
-        }
-        if (type == ExtentCut.class) {
-            return of(
-                    ExtentCut.class,
-                    Rows.ExtentCut.class,
-                    ExtentCodec::encode,
-                    ExtentCodec::decode);
-        }
-        if (type == Publications.Publication.class) {
-            return of(
-                    Publications.Publication.class,
-                    Rows.Publication.class,
-                    RowCodec::encode,
-                    RowCodec::decode);
-        }
-        if (type == SnapshotRow.class) {
-            return of(
-                    SnapshotRow.class, Rows.SnapshotRow.class, RowCodec::encode, RowCodec::decode);
-        }
-        if (type == ScheduleRow.class) {
-            return of(
-                    ScheduleRow.class,
-                    Rows.ScheduleRow.class,
-                    ScheduleCodec::encode,
-                    ScheduleCodec::decode);
-        }
-        if (type == JobRow.class) {
-            return of(
-                    JobRow.class, Rows.JobRow.class, ScheduleCodec::encode, ScheduleCodec::decode);
-        }
-        if (type == MemberSchedule.class) {
-            return of(
-                    MemberSchedule.class,
-                    ReplicationRows.MemberSchedule.class,
-                    ScheduleCodec::encode,
-                    ScheduleCodec::decode);
-        }
-        if (type == TableRow.class) {
-            return of(
-                    TableRow.class,
-                    Rows.TableRow.class,
-                    TableRowCodec::encode,
-                    TableRowCodec::decode);
-        }
-        return Optional.empty();
+        return type.isEnum()
+                ? numberedConstant(type)
+                : Optional.ofNullable(CODECS.get(type)).map(codec -> link(type, codec));
     }
 
-    private static Optional<Conversion> message(Class<?> type) {
-        if (type == Command.class) {
-            return of(
-                    Command.class,
-                    Requests.Command.class,
-                    CommandCodec::encode,
-                    CommandCodec::decode);
+    private static <V, P> Optional<Conversion> of(
+            Class<V> type, Class<P> wire, Function<V, P> encode, Function<P, V> decode) {
+        return Optional.of(Conversion.of(type, wire, encode, decode));
+    }
+
+    private static Conversion link(Class<?> type, Class<?> codec) {
+        try {
+            Method encode = codec.getDeclaredMethod("encode", type);
+            Method decode = codec.getDeclaredMethod("decode", encode.getReturnType());
+            return new Conversion(
+                    encode.getReturnType(),
+                    value -> Reflection.call(encode, null, value),
+                    p -> Reflection.call(decode, null, p));
+        } catch (NoSuchMethodException e) {
+            throw Records.unchecked(e);
         }
-        if (type == Event.class) {
-            return of(Event.class, Events.Event.class, EventCodec::encode, EventCodec::decode);
-        }
-        if (type == Command.MemberChange.class) {
-            return of(
-                    Command.MemberChange.class,
-                    Members.MemberChange.class,
-                    MemberCodec::encode,
-                    MemberCodec::decode);
-        }
-        if (type == Query.ListSnapshots.class) {
-            return of(
-                    Query.ListSnapshots.class,
-                    Requests.ListSnapshots.class,
-                    SnapshotCodec::encode,
-                    SnapshotCodec::decode);
-        }
-        if (type == Answer.MirrorsOn.class) {
-            return of(
-                    Answer.MirrorsOn.class,
-                    Requests.MirrorsOn.class,
-                    SnapshotCodec::encode,
-                    SnapshotCodec::decode);
-        }
-        if (type == ServerLoad.MirrorSize.class) {
-            return of(
-                    ServerLoad.MirrorSize.class,
-                    Requests.MirrorSize.class,
-                    ReportCodec::encode,
-                    ReportCodec::decode);
-        }
-        if (type == ServerReport.VolumeUse.class) {
-            return of(
-                    ServerReport.VolumeUse.class,
-                    Requests.VolumeUse.class,
-                    ReportCodec::encode,
-                    ReportCodec::decode);
-        }
-        if (type == MirrorCheck.class) {
-            return of(
-                    MirrorCheck.class,
-                    Requests.MirrorCheck.class,
-                    ReportCodec::encode,
-                    ReportCodec::decode);
-        }
-        if (type == Problem.class) {
-            return of(
-                    Problem.class,
-                    ProblemMessages.Problem.class,
-                    ReportCodec::encode,
-                    ReportCodec::decode);
-        }
-        return Optional.empty();
     }
 
     private static Optional<Conversion> numberedConstant(Class<?> type) {
