@@ -213,10 +213,7 @@ public final class Chronicle {
             case Event.ServerExpired e -> server(NewsKind.SERVER_GONE, e.server());
             case Event.ServerReturned e -> server(NewsKind.SERVER_RETURNED, e.server());
             case Event.ServerDraining e ->
-                    tables.servers()
-                                    .get(e.server())
-                                    .filter(row -> row.draining() == e.draining())
-                                    .isPresent()
+                    tables.servers().has(e.server(), row -> row.draining() == e.draining())
                             ? NOTHING
                             : server(
                                     e.draining()

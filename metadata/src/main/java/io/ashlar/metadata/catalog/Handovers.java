@@ -143,10 +143,7 @@ public final class Handovers {
                         .map(Request::handover)
                         .filter(handover -> handover.from().equals(holder))
                         .collect(Collectors.toCollection(ArrayList::new));
-        if (tables.servers()
-                .get(holder)
-                .filter(row -> row.draining() || row.inMaintenance())
-                .isPresent()) {
+        if (tables.servers().has(holder, row -> row.draining() || row.inMaintenance())) {
             leaving(tables, leader, holder, _ -> true).forEach(handovers::add);
         } else if (LeaseAvoidance.isAvoided(leader, holder)) {
             leaving(tables, leader, holder, LeaseAvoidance.forbidden(tables, leader, holder))

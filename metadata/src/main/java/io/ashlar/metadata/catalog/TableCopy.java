@@ -332,9 +332,7 @@ public final class TableCopy {
         check(
                 !job.state().running()
                         || tables.runners()
-                                .get(job.state().runner())
-                                .filter(runner -> runner.job() == job.id())
-                                .isPresent(),
+                                .has(job.state().runner(), runner -> runner.job() == job.id()),
                 "the runner of job %s is missing, or has another job",
                 job.id());
     }
@@ -359,9 +357,7 @@ public final class TableCopy {
         check(
                 runner.job() == 0
                         || tables.jobs()
-                                .get(runner.job())
-                                .filter(job -> job.state().runner() == runner.id())
-                                .isPresent(),
+                                .has(runner.job(), job -> job.state().runner() == runner.id()),
                 "the job of runner %s is missing, or has another runner",
                 runner.name());
     }
@@ -411,10 +407,7 @@ public final class TableCopy {
                 extent.volume());
         for (MirrorId mirror : extent.mirrors()) {
             check(
-                    tables.locations()
-                            .get(mirror)
-                            .filter(at -> at.extent().equals(extent.id()))
-                            .isPresent(),
+                    tables.locations().has(mirror, at -> at.extent().equals(extent.id())),
                     "mirror %s of extent %s has no location, or belongs to another extent",
                     mirror,
                     extent.id());

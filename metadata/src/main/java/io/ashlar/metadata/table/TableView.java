@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /**
  * A read-only table, sorted by key.
@@ -20,6 +21,11 @@ public interface TableView<K, V> {
     /** Returns the row with this key, which must exist. */
     default V require(K key) {
         return get(key).orElseThrow();
+    }
+
+    /** Whether the row with this key exists, and meets the condition. */
+    default boolean has(K key, Predicate<? super V> condition) {
+        return get(key).filter(condition).isPresent();
     }
 
     /** Visits all rows in the order of their keys. */

@@ -25,10 +25,7 @@ final class CloneReferences {
 
     /** Whether the parent snapshot is taken and not deleted. */
     static boolean canClone(TablesView tables, Origin origin) {
-        return tables.snapshots()
-                .get(origin.key())
-                .filter(row -> row.taken() && !row.deleted())
-                .isPresent();
+        return tables.snapshots().has(origin.key(), row -> row.taken() && !row.deleted());
     }
 
     /** Adds a reference to the parent snapshot, if there is one. */

@@ -23,10 +23,7 @@ final class RegistrationRule {
      */
     static void checkAddress(TablesView tables, LeaderView leader, Command.RegisterServer c) {
         HostPort address = c.peerAddress();
-        if (tables.servers()
-                .get(c.server())
-                .filter(known -> known.peerAddress().equals(address))
-                .isPresent()) {
+        if (tables.servers().has(c.server(), known -> known.peerAddress().equals(address))) {
             return;
         }
         if (address.isWildcard() || address.port() == 0) {
@@ -87,9 +84,7 @@ final class RegistrationRule {
     private static void checkGeneration(
             TablesView tables, Command.RegisterServer c, Command.OfferedDevice offered) {
         if (tables.devices()
-                .get(offered.id())
-                .filter(row -> !offered.generation().isAtLeast(row.generation()))
-                .isPresent()) {
+                .has(offered.id(), row -> !offered.generation().isAtLeast(row.generation()))) {
             throw new Refusal(
                     ErrorCode.FENCED,
                     "another process of server '%s' has registered at %s with a copy of device %s, so the copy at %s is outdated: shut one of the two machines down for good"

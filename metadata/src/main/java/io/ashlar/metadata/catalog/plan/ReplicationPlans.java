@@ -192,10 +192,8 @@ final class ReplicationPlans {
     }
 
     static Plan idle(TablesView tables, Command.RecordIdle c) {
-        return tables.table(Schema.REPLICATED)
-                        .get(c.volume())
-                        .filter(entry -> entry.idleEpoch() < c.epoch())
-                        .isEmpty()
+        return !tables.table(Schema.REPLICATED)
+                        .has(c.volume(), entry -> entry.idleEpoch() < c.epoch())
                 ? Plan.DONE
                 : new Plan.Proposed(new Event.IdleRecorded(c.volume(), c.epoch(), c.seqs()));
     }

@@ -30,9 +30,7 @@ public final class CertificateRule {
             case SERVER ->
                     ObjectNames.isValid(name)
                             && tables.servers()
-                                    .get(new ServerId(name))
-                                    .filter(server -> recent || !server.alive())
-                                    .isPresent();
+                                    .has(new ServerId(name), server -> recent || !server.alive());
             case METADATA ->
                     recent
                             || (cutOff

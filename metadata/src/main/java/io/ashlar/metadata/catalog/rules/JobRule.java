@@ -27,10 +27,8 @@ public final class JobRule {
 
     /** Whether no backup of a later snapshot is recorded. */
     public static boolean isNewest(TablesView tables, BackupRow backup) {
-        return tables.backups()
-                .get(backup.volume())
-                .filter(last -> last.snapshot().compareTo(backup.snapshot()) > 0)
-                .isEmpty();
+        return !tables.backups()
+                .has(backup.volume(), last -> last.snapshot().compareTo(backup.snapshot()) > 0);
     }
 
     public static Optional<JobRow> running(TablesView tables, long job, long epoch) {

@@ -45,18 +45,13 @@ public final class LeaseRule {
 
     /** Whether a process is the one that its server registered last. */
     public static boolean current(TablesView tables, Holder holder) {
-        return tables.servers()
-                .get(holder.server())
-                .filter(row -> row.nonce() == holder.nonce())
-                .isPresent();
+        return tables.servers().has(holder.server(), row -> row.nonce() == holder.nonce());
     }
 
     /** Whether a process is the current one of its server, and its session has not expired. */
     public static boolean isLive(TablesView tables, Holder process) {
         return tables.servers()
-                .get(process.server())
-                .filter(row -> row.alive() && row.nonce() == process.nonce())
-                .isPresent();
+                .has(process.server(), row -> row.alive() && row.nonce() == process.nonce());
     }
 
     /** Returns the volumes whose leases a server's current process holds. Reads them lazily. */

@@ -48,11 +48,7 @@ public final class SettingsRule {
         return new Answer.CompressedVolumes(
                 changes(tables),
                 query.volumes().stream()
-                        .filter(id ->
-                                tables.volumes()
-                                        .get(id)
-                                        .filter(SettingsRule::compresses)
-                                        .isPresent())
+                        .filter(id -> tables.volumes().has(id, SettingsRule::compresses))
                         .toList(),
                 query.volumes().stream()
                         .flatMap(id -> tables.table(Schema.VOLUME_SETTINGS).get(id).stream())

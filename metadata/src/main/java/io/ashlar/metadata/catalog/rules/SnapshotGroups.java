@@ -82,10 +82,7 @@ public final class SnapshotGroups {
         SnapshotGroup group = row.group().orElseThrow();
         boolean ready = group.stage() == Stage.READY;
         boolean leased =
-                tables.volumes()
-                        .get(row.volume())
-                        .filter(volume -> volume.lease().epoch() == epoch)
-                        .isPresent();
+                tables.volumes().has(row.volume(), volume -> volume.lease().epoch() == epoch);
         return leased
                 && switch (next) {
                     case READY -> ready || group.stage() == Stage.PLANNED;

@@ -37,10 +37,7 @@ public final class SourceRule {
      * the source, and no space is reserved for it.
      */
     public static boolean isPaused(TablesView tables, VolumeId volume) {
-        return tables.volumes()
-                .get(volume)
-                .filter(row -> row.recoverable() && row.hasSource())
-                .isPresent();
+        return tables.volumes().has(volume, row -> row.recoverable() && row.hasSource());
     }
 
     /** Whether the source's volume exists, and has neither copied nor abandoned it. */

@@ -352,10 +352,7 @@ public final class StorageQuotaRule {
         StorageQuota more = StorageQuota.NONE;
         StorageQuota unreported = StorageQuota.NONE;
         for (Map.Entry<VolumeId, Long> entry : counts.entrySet()) {
-            if (tables.volumes()
-                    .get(entry.getKey())
-                    .filter(row -> token.covers(row.name()))
-                    .isPresent()) {
+            if (tables.volumes().has(entry.getKey(), row -> token.covers(row.name()))) {
                 VolumeSpace volume = accounts.volume(entry.getKey());
                 Optional<SnapshotRow> replaced =
                         schedule.flatMap(row -> oldest(volume, row.id(), row.keep()));
