@@ -1,6 +1,5 @@
 package io.ashlar.common.config;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.nio.file.Path;
 import java.security.PublicKey;
@@ -33,8 +32,7 @@ final class KnownMachines {
     private MachineList read() {
         return MachineList.in(directory)
                 .orElseThrow(() ->
-                        new StorageException(
-                                ErrorCode.INVALID,
+                        StorageException.invalid(
                                 directory.resolve(MachineList.FILE)
                                         + " does not exist, but a certificate of the built-in authority needs it: copy it from a member of the cluster"));
     }
@@ -54,8 +52,7 @@ final class KnownMachines {
     private String readAgain() {
         MachineList next = read();
         if (next.version() < list.version() && next.authority().equals(list.authority())) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
+            throw StorageException.invalid(
                     directory.resolve(MachineList.FILE) + " is older than the list in use");
         }
         list.machines().forEach(one -> seen.putIfAbsent(one.key(), one.role()));

@@ -40,8 +40,7 @@ record OwnCertificate(List<X509Certificate> chain, PrivateKey key) {
                     e);
         }
         if (own.getPublicKey().getAlgorithm().equals("RSASSA-PSS")) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
+            throw StorageException.invalid(
                     certificate
                             + " has a key that is for RSA-PSS only, which TLS libraries do not"
                             + " take: make one with 'openssl genpkey -algorithm EC -pkeyopt"
@@ -49,8 +48,8 @@ record OwnCertificate(List<X509Certificate> chain, PrivateKey key) {
         }
         PrivateKey secret = PemFile.read(key).key(own.getPublicKey());
         if (!matches(secret, own.getPublicKey())) {
-            throw new StorageException(
-                    ErrorCode.INVALID, key + " is not the key of the certificate " + certificate);
+            throw StorageException.invalid(
+                    key + " is not the key of the certificate " + certificate);
         }
         return new OwnCertificate(chain, secret);
     }

@@ -1,6 +1,5 @@
 package io.ashlar.common.config;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -138,6 +137,6 @@ record PemFile(Path path, List<Block> blocks) {
     }
 
     private StorageException invalid(String why) {
-        return new StorageException(ErrorCode.INVALID, path + " " + why);
+        return StorageException.invalid(path + " " + why);
     }
 }

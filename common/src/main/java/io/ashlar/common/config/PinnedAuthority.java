@@ -1,6 +1,5 @@
 package io.ashlar.common.config;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.nio.file.Path;
 import java.security.cert.CertificateEncodingException;
@@ -43,8 +42,7 @@ public final class PinnedAuthority implements X509TrustManager {
                         .replaceFirst("^sha256(:| fingerprint=)", "")
                         .replace(":", "");
         if (!digits.matches("[0-9a-f]{64}")) {
-            throw new StorageException(
-                    ErrorCode.INVALID, "a fingerprint must have 64 hexadecimal digits");
+            throw StorageException.invalid("a fingerprint must have 64 hexadecimal digits");
         }
         return PREFIX + digits;
     }

@@ -86,8 +86,7 @@ public record TextFile(Path path, List<String> lines) {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
             if (bytes.length > MAX_BYTES) {
-                throw new StorageException(
-                        ErrorCode.INVALID, path + " is longer than " + new ByteSize(MAX_BYTES));
+                throw StorageException.invalid(path + " is longer than " + new ByteSize(MAX_BYTES));
             }
             return bytes;
         } catch (NoSuchFileException e) {
@@ -145,6 +144,6 @@ public record TextFile(Path path, List<String> lines) {
     }
 
     private static StorageException wrong(Path path, int line, String why) {
-        return new StorageException(ErrorCode.INVALID, path + ": line " + line + " " + why);
+        return StorageException.invalid(path + ": line " + line + " " + why);
     }
 }

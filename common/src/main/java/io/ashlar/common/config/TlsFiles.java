@@ -1,6 +1,5 @@
 package io.ashlar.common.config;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,8 +91,7 @@ public final class TlsFiles implements Reloadable {
     @Override
     public synchronized String readAgain() {
         if (clientsHaveCertificates() != clientAuthority.isPresent()) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
+            throw StorageException.invalid(
                     directory.resolve("client-ca.pem")
                             + (clientAuthority.isPresent() ? " was removed" : " was added")
                             + ": this change needs a restart");

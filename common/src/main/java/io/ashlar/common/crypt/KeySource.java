@@ -109,7 +109,7 @@ public final class KeySource {
     }
 
     private static StorageException invalid(Path path, String why) {
-        return new StorageException(ErrorCode.INVALID, path + " " + why);
+        return StorageException.invalid(path + " " + why);
     }
 
     private static StorageException invalid(Path path, String why, Exception cause) {

@@ -80,7 +80,7 @@ public final class MasterKeys implements Reloadable {
             }
         }
         if (keys.isEmpty()) {
-            throw new StorageException(ErrorCode.INVALID, path + " has no key");
+            throw StorageException.invalid(path + " has no key");
         }
         return keys;
     }

@@ -2,7 +2,6 @@ package io.ashlar.common.crypt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,8 +54,7 @@ public final class SealingKey {
                         .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                         .toList();
         if (lines.size() != 1 || !lines.getFirst().matches("[A-Za-z0-9+/]{43}=?")) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
+            throw StorageException.invalid(
                     file + " must have one line with a key from 'openssl rand -base64 32'");
         }
         return Optional.of(new SealingKey(file, Base64.getDecoder().decode(lines.getFirst())));
@@ -82,6 +80,6 @@ public final class SealingKey {
                 "%s does not decrypt %s: all machines need the same file".formatted(file, subject);
         return Gcm.unseal(key, subject, text)
                 .map(secret -> new String(secret, UTF_8))
-                .orElseThrow(() -> new StorageException(ErrorCode.INVALID, failure));
+                .orElseThrow(() -> StorageException.invalid(failure));
     }
 }

@@ -1,6 +1,5 @@
 package io.ashlar.common.objects;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.time.Instant;
 import java.util.List;
@@ -93,7 +92,7 @@ public interface ObjectStore extends AutoCloseable {
      * @return the end of the lock that the object had before; in the past if it had none
      */
     default Instant lock(String name, Instant until, Protection protection) {
-        throw new StorageException(ErrorCode.INVALID, "this store cannot lock objects");
+        throw StorageException.invalid("this store cannot lock objects");
     }
 
     /**
@@ -101,8 +100,7 @@ public interface ObjectStore extends AutoCloseable {
      * this store. Fails with {@code INVALID} if the store keeps no earlier versions.
      */
     default ObjectStore asOf(Instant time) {
-        throw new StorageException(
-                ErrorCode.INVALID,
+        throw StorageException.invalid(
                 "this store keeps no earlier versions: --as-of needs an S3 bucket with versioning");
     }
 

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.nbd;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.metrics.Metrics;
@@ -93,8 +92,7 @@ public final class NbdServer implements AutoCloseable {
     public void start(List<NbdListener> listeners) {
         for (NbdListener listener : listeners) {
             if (listener.tls() != TlsMode.OFF && service.tls().isEmpty()) {
-                throw new StorageException(
-                        ErrorCode.INVALID,
+                throw StorageException.invalid(
                         "TLS is enabled on " + listener.address() + " but no certificate is given");
             }
         }

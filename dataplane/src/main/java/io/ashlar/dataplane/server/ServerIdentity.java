@@ -58,8 +58,7 @@ public record ServerIdentity(ServerId server, UUID identity, ClusterId cluster) 
             }
             ServerIdentity found = load(file);
             if (!found.server.equals(server)) {
-                throw new StorageException(
-                        ErrorCode.INVALID,
+                throw StorageException.invalid(
                         directory + " belongs to server " + found.server + ", not " + server);
             }
             if (!found.cluster.equals(cluster)) {

@@ -1,7 +1,6 @@
 package io.ashlar.dataplane.source;
 
 import io.ashlar.common.block.Blocks;
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.nio.ByteBuffer;
 import java.util.stream.Stream;
@@ -72,9 +71,7 @@ public record SourceRequest(Kind kind, long first, int count) {
                 .map(kind -> new SourceRequest(kind, first, count))
                 .filter(SourceRequest::isValid)
                 .findFirst()
-                .orElseThrow(() ->
-                        new StorageException(
-                                ErrorCode.INVALID, "the server sent a malformed request"));
+                .orElseThrow(() -> StorageException.invalid("the server sent a malformed request"));
     }
 
     private boolean isValid() {

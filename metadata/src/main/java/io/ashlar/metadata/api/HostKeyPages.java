@@ -27,7 +27,6 @@ public record HostKeyPages(MetadataClient metadata) {
     }
 
     private Answer.HostKeyList page(String first, int limit) {
-        return Rejections.expect(
-                metadata.ask(new Query.ListHostKeys(first, limit)), Answer.HostKeyList.class);
+        return metadata.ask(new Query.ListHostKeys(first, limit), Answer.HostKeyList.class);
     }
 }

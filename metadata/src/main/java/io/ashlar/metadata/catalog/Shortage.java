@@ -56,10 +56,6 @@ public record Shortage(int extents, int moving, Map<VolumeId, Integer> fewestCop
         return new Shortage(count.extents, count.moving, count.fewestCopies);
     }
 
-    public Set<VolumeId> degraded() {
-        return fewestCopies.keySet();
-    }
-
     private static final class Count {
         int extents;
         int moving;

@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog;
 
 import com.google.errorprone.annotations.FormatMethod;
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
@@ -461,8 +460,7 @@ public final class TableCopy {
     @FormatMethod
     private static void check(boolean fits, String otherwise, Object... arguments) {
         if (!fits) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
+            throw StorageException.invalid(
                     "these tables are inconsistent: " + otherwise.formatted(arguments));
         }
     }

@@ -62,18 +62,14 @@ public final class NvmePaths {
                                         .thenComparingLong(row -> weight(volume, row)))
                         .toList();
         chosen.addAll(others.stream().limit(COUNT - chosen.size()).toList());
-        if (chosen.stream().noneMatch(NvmePaths::isAlive)) {
+        if (chosen.stream().noneMatch(ServerRow::alive)) {
             others.stream()
-                    .filter(NvmePaths::isAlive)
+                    .filter(ServerRow::alive)
                     .findFirst()
                     .ifPresent(row -> chosen.set(chosen.size() - 1, row));
         }
         return new CoordinatorChoice(volume, Optional.empty(), Set.copyOf(mirrors))
                 .order(chosen, _ -> false).stream().map(row -> row.nvme().orElseThrow()).toList();
-    }
-
-    private static boolean isAlive(ServerRow server) {
-        return server.alive();
     }
 
     /** Rendezvous hashing: adding or removing a server changes at most one path of a volume. */

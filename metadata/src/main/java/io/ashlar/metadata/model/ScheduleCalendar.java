@@ -1,7 +1,6 @@
 package io.ashlar.metadata.model;
 
 import io.ashlar.common.config.Period;
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.time.Duration;
 import java.time.LocalDateTime;
@@ -49,7 +48,7 @@ public record ScheduleCalendar(String timeZone, String weekday) {
                 .flatMap(_ -> weekdayProblem(every))
                 .or(() -> calendar.flatMap(parsed -> parsed.problem(every)))
                 .ifPresent(problem -> {
-                    throw new StorageException(ErrorCode.INVALID, problem);
+                    throw StorageException.invalid(problem);
                 });
         return calendar;
     }

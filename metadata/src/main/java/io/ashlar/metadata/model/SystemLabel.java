@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import java.util.Collection;
@@ -52,8 +51,7 @@ public enum SystemLabel {
 
     /** Returns the error for a user who would change it. */
     public StorageException refusal() {
-        return new StorageException(
-                ErrorCode.INVALID,
+        return StorageException.invalid(
                 "the label '"
                         + key
                         + "' is reserved"

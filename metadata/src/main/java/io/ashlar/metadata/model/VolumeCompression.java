@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.util.Locale;
 import java.util.Map;
@@ -29,8 +28,7 @@ public enum VolumeCompression {
             case "zstd", "on", "true" -> ZSTD;
             case "off", "none", "false" -> OFF;
             default ->
-                    throw new StorageException(
-                            ErrorCode.INVALID,
+                    throw StorageException.invalid(
                             "compression must be zstd or off, not '%s'"
                                     .formatted(Utf8.oneLine(text, 40)));
         };

@@ -232,8 +232,7 @@ public enum VolumeSetting {
     }
 
     private StorageException invalid(String text, String expected) {
-        return new StorageException(
-                ErrorCode.INVALID,
+        return StorageException.invalid(
                 "'%s' is '%s'; it must be %s"
                         .formatted(parameter(), Utf8.oneLine(text, 40), expected));
     }

@@ -108,8 +108,7 @@ public final class AddressChange {
         if (!wanted.containsAll(after)
                 || Set.copyOf(after).size() < after.size()
                 || !moved(owner.self().address()).equals(moved.self().address())) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
+            throw StorageException.invalid(
                     "the group in %s has members at %s, and this directory is %s; the old addresses were taken from %s. Name every member, lost ones too, in --peers, and with its old address in --from"
                             .formatted(directory, members, owner.self(), PeerAddress.format(from)));
         }

@@ -39,8 +39,7 @@ final class JoinDiagnosis {
     JoinDiagnosis(PeerAddress self, List<String> group) {
         for (String peer : group) {
             if (peer.startsWith(self.id() + "@") && !peer.equals(self.toString())) {
-                throw new StorageException(
-                        ErrorCode.INVALID,
+                throw StorageException.invalid(
                         "%s is a metadata peer already: choose an id other than '%s'"
                                 .formatted(peer, self.id()));
             }

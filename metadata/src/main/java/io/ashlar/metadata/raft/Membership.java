@@ -110,8 +110,7 @@ public final class Membership {
                             .formatted(gone, peers.stream().map(Group::address).toList()));
         }
         if (remaining.isEmpty()) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
+            throw StorageException.invalid(
                     gone + " is the only metadata peer and holds the only copy of the tables");
         }
     }

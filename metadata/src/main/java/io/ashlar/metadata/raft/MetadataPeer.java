@@ -133,8 +133,7 @@ public final class MetadataPeer implements AutoCloseable {
      */
     public static MetadataPeer startAutomatic(PeerConfig config) {
         if (!ListedPeers.candidates(config.tls()).contains(config.self())) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
+            throw StorageException.invalid(
                     "--auto-join needs the TLS directory of a machine named '%s', whose agent listens on the port after %s"
                             .formatted(config.id(), config.self().address()));
         }

@@ -1,7 +1,6 @@
 package io.ashlar.dataplane.nvme.auth;
 
 import io.ashlar.common.crypt.SealingKey;
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.psk.TlsKey;
 import java.nio.file.Path;
@@ -38,8 +37,7 @@ public record HostKey(TlsKey tls, String secret) {
         return tlsDirectory
                 .flatMap(SealingKey::in)
                 .orElseThrow(() ->
-                        new StorageException(
-                                ErrorCode.INVALID,
+                        StorageException.invalid(
                                 "the keys of NVMe hosts need the cluster's %s in %s: see install/nvme-security.md#the-sealing-key"
                                         .formatted(
                                                 SealingKey.FILE,

@@ -8,6 +8,7 @@ import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -135,8 +136,7 @@ public final class VolumeLookup<K> {
         var _ =
                 lookup.completeOnTimeout(none, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
                         .thenAccept(answer -> {
-                            if (answer instanceof Answer.Rejected rejected
-                                    && rejected.code() == ErrorCode.UNAVAILABLE) {
+                            if (Rejections.is(answer, ErrorCode.UNAVAILABLE)) {
                                 reply.done(cached);
                             } else {
                                 answered(key, answer, reply);

@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -71,8 +72,7 @@ public final class DeletedVolumes {
      * Frees a volume's state and returns true, if the answer to a read says that it does not exist.
      */
     static boolean removeIfMissing(Placements placements, VolumeId volume, Answer answer) {
-        if (!(answer instanceof Answer.Rejected rejected)
-                || rejected.code() != ErrorCode.NOT_FOUND) {
+        if (!Rejections.is(answer, ErrorCode.NOT_FOUND)) {
             return false;
         }
         Shard shard = placements.of(volume);

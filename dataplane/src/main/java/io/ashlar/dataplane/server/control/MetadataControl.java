@@ -14,6 +14,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.SnapshotGroup;
@@ -135,9 +136,7 @@ public final class MetadataControl implements ControlPlane, AutoCloseable {
             Answer answer = announce().orElseGet(() -> once(() -> client.submit(acquire)));
             // The lease may be granted despite a timeout, which would block other servers. So retry
             // until the outcome is known.
-            boolean unknown =
-                    answer instanceof Answer.Rejected rejected
-                            && rejected.code() == ErrorCode.UNAVAILABLE;
+            boolean unknown = Rejections.is(answer, ErrorCode.UNAVAILABLE);
             if (!unknown || pauseOrClosed(backoff)) {
                 return answer;
             }
