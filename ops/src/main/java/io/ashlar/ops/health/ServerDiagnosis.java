@@ -21,15 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Diagnoses a server and its devices, and predicts the effect of its failure on volumes. */
-public final class ServerDiagnosis {
-
-    private final ServerId server;
-    private final ClusterTables cluster;
-
-    private ServerDiagnosis(ServerId server, ClusterTables cluster) {
-        this.server = server;
-        this.cluster = cluster;
-    }
+public record ServerDiagnosis(ServerId server, ClusterTables cluster) {
 
     /**
      * Explains a server, including the volumes that need it for a parent or a key.

@@ -13,14 +13,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /** Records a volume's {@link MissingData}, before any client can read its zeros. Thread-safe. */
-public final class MissingDataLabel {
-    private final MetadataClient cluster;
-    private final VolumeId id;
-
-    public MissingDataLabel(MetadataClient cluster, VolumeId id) {
-        this.cluster = cluster;
-        this.id = id;
-    }
+public record MissingDataLabel(MetadataClient cluster, VolumeId id) {
 
     public void add(List<MissingData.Range> ranges) {
         if (!ranges.isEmpty()) {

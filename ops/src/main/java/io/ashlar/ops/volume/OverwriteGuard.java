@@ -2,7 +2,6 @@ package io.ashlar.ops.volume;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.time.Polling;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Publications.Publication;
@@ -21,28 +20,15 @@ import java.util.function.Consumer;
 
 /**
  * Checks a volume before its rewrite starts: no client may use it, and its data is replaced only by
- * content that can be read.
+ * content that can be read. Each step fails if another volume has taken its name.
  */
-final class OverwriteGuard {
+record OverwriteGuard(ClusterAccess cluster, VolumeRow volume, Consumer<String> warnings) {
 
     /**
      * How long to wait for the volume's lease to end. It exceeds the time that a lease lasts after
      * the last client has left or the lease holder has died.
      */
     private static final Duration LEASE_END = Duration.ofSeconds(15);
-
-    private final ClusterAccess cluster;
-    private final String volume;
-    private final VolumeId id;
-    private final Consumer<String> warnings;
-
-    /** Each step fails if another volume has taken the name of this one. */
-    OverwriteGuard(ClusterAccess cluster, VolumeRow volume, Consumer<String> warnings) {
-        this.cluster = cluster;
-        this.volume = volume.name();
-        this.id = volume.id();
-        this.warnings = warnings;
-    }
 
     /**
      * Runs the checks, and returns the volume's state after them.
@@ -52,7 +38,7 @@ final class OverwriteGuard {
     VolumeView prepare(RewriteContent content, boolean force) {
         requireUnused(force);
         if (content.source().kind() != RewriteSource.Kind.REVERT
-                && new VolumeExports(cluster).hasData(volume)) {
+                && new VolumeExports(cluster).hasData(volume.name())) {
             check(content);
         }
         return requireUnused(force); // the check may have taken hours
@@ -63,7 +49,7 @@ final class OverwriteGuard {
         try {
             content.check();
         } catch (StorageException e) {
-            throw PartialFailure.failure(e, "volume '%s' is unchanged".formatted(volume));
+            throw PartialFailure.failure(e, "volume '%s' is unchanged".formatted(volume.name()));
         }
     }
 
@@ -89,7 +75,7 @@ final class OverwriteGuard {
             throw new StorageException(
                     ErrorCode.IN_USE,
                     "volume '%s' is published to node '%s'; run 'ashlar volume unpublish' first"
-                            .formatted(volume, publications.getFirst().node()));
+                            .formatted(volume.name(), publications.getFirst().node()));
         }
         return view;
     }
@@ -112,13 +98,13 @@ final class OverwriteGuard {
                             "server '%s' serves volume '%s': detach its clients%s"
                                     .formatted(
                                             holder.get().server(),
-                                            volume,
+                                            volume.name(),
                                             canForce ? ", or add --force" : ""));
                 }
                 warnings.accept(
                         "waiting for the resync of volume '%s'%s"
                                 .formatted(
-                                        volume,
+                                        volume.name(),
                                         canForce
                                                 ? "; if no client is attached, --force does not wait"
                                                 : ""));
@@ -132,7 +118,7 @@ final class OverwriteGuard {
         List<ServerReport.VolumeUse> uses =
                 cluster.serverDetails().reports().values().stream()
                         .flatMap(report -> report.volumes().stream())
-                        .filter(use -> use.volume().equals(volume))
+                        .filter(use -> use.volume().equals(volume.name()))
                         .toList();
         return uses.stream().anyMatch(use -> use.copiedBytes() > 0)
                 && uses.stream().allMatch(use -> use.reads() + use.writes() == 0);
@@ -143,6 +129,6 @@ final class OverwriteGuard {
     }
 
     private VolumeView view() {
-        return cluster.volume(volume, id);
+        return cluster.volume(volume.name(), volume.id());
     }
 }

@@ -23,20 +23,8 @@ import java.util.function.Predicate;
  * Clones a volume's current content through a temporary snapshot. If the process dies, any later
  * request for the same source and clone deletes that snapshot.
  */
-public final class VolumeClone {
+public record VolumeClone(MetadataClient metadata, String source, String cloneName) {
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
-
-    private final MetadataClient metadata;
-    private final String source;
-
-    /** The names of the temporary snapshots of all requests for this clone begin with this. */
-    private final String stem;
-
-    public VolumeClone(MetadataClient metadata, String source, String clone) {
-        this.metadata = metadata;
-        this.source = source;
-        this.stem = "clone-" + UUID.nameUUIDFromBytes(clone.getBytes(UTF_8)) + "-";
-    }
 
     /**
      * Creates the clone.
@@ -46,7 +34,7 @@ public final class VolumeClone {
      * @param create clones a snapshot, or returns the clone that an earlier repetition has made
      */
     public VolumeView run(UUID request, Function<SnapshotName, VolumeView> create) {
-        SnapshotName temporary = new SnapshotName(source, stem + request);
+        SnapshotName temporary = new SnapshotName(source, stem() + request);
         Optional<VolumeView> clone;
         try {
             clone = attempt(temporary, create).or(() -> takeAndClone(temporary, create));
@@ -62,6 +50,11 @@ public final class VolumeClone {
                 clone.orElseThrow(VolumeClone::inProgress); // the other one needs its snapshot
         deleteSnapshots(_ -> true);
         return created;
+    }
+
+    /** The names of the temporary snapshots of all requests for this clone begin with this. */
+    private String stem() {
+        return "clone-" + UUID.nameUUIDFromBytes(cloneName.getBytes(UTF_8)) + "-";
     }
 
     private Optional<VolumeView> takeAndClone(
@@ -108,7 +101,7 @@ public final class VolumeClone {
 
     private void deleteSnapshots(Predicate<String> wanted) {
         for (SnapshotRow row : snapshots()) {
-            if (row.name().startsWith(stem)
+            if (row.name().startsWith(stem())
                     && wanted.test(row.name())
                     && metadata.submit(new Command.DeleteSnapshot(source, row.name()))
                             instanceof Answer.Rejected(ErrorCode code, String message)

@@ -35,19 +35,9 @@ import java.util.stream.Stream;
  * preview which writes would be lost. A stale mirror never serves data without such an override
  * (property P6 in protocol.md).
  */
-public final class VolumeOverride {
+public record VolumeOverride(MetadataClient metadata, String volume, MirrorId chosen) {
 
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(30);
-
-    private final MetadataClient metadata;
-    private final String volume;
-    private final MirrorId chosen;
-
-    public VolumeOverride(MetadataClient metadata, String volume, long chosen) {
-        this.metadata = metadata;
-        this.volume = volume;
-        this.chosen = new MirrorId(chosen);
-    }
 
     /** Previews the override without changing anything. */
     public OverrideReport explain() {
@@ -152,8 +142,8 @@ public final class VolumeOverride {
         boolean member = extent.current().contains(chosen);
         List<OverrideReport.Mirror> mirrors = new ArrayList<>();
         for (MirrorId mirror : extent.mirrors()) {
-            LocationRow at = Optional.ofNullable(view.locations().get(mirror)).orElseThrow();
-            ServerRow server = Optional.ofNullable(view.servers().get(at.server())).orElseThrow();
+            LocationRow at = view.location(mirror);
+            ServerRow server = view.serverOf(mirror);
             DeviceRow device = Optional.ofNullable(devices.get(at.device())).orElseThrow();
             boolean inSync = extent.current().contains(mirror);
             boolean healthy = server.alive() && device.online();

@@ -29,7 +29,7 @@ import java.util.function.UnaryOperator;
  * Grants and revokes a node's access to a volume. A node is an NBD client or an NVMe host. Hosts
  * can also be granted access to a snapshot, which is named {@code VOLUME@SNAPSHOT}.
  */
-public final class VolumePublication {
+public record VolumePublication(MetadataClient metadata, String volume, boolean replacesOthers) {
 
     /**
      * How long to wait for the coordinator. A live coordinator reads its volumes' metadata every
@@ -37,18 +37,8 @@ public final class VolumePublication {
      */
     private static final Duration COORDINATOR_TIMEOUT = Duration.ofSeconds(3);
 
-    private final MetadataClient metadata;
-    private final String volume;
-    private final boolean replacesOthers;
-
     public VolumePublication(MetadataClient metadata, String volume) {
         this(metadata, volume, false);
-    }
-
-    private VolumePublication(MetadataClient metadata, String volume, boolean replacesOthers) {
-        this.metadata = metadata;
-        this.volume = volume;
-        this.replacesOthers = replacesOthers;
     }
 
     /**

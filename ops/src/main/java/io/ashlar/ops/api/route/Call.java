@@ -15,30 +15,20 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** A request that has passed its route's checks, as the route's handler sees it. */
-public final class Call {
-
-    private final Caller caller;
-    private final Request request;
-    private final String operationId;
-    private final Map<String, String> path;
-    private final Optional<RequestKey> key;
-    private final TokenClient cluster;
-
-    Call(
-            Caller caller,
-            Request request,
-            String operationId,
-            Map<String, String> path,
-            Optional<RequestKey> key,
-            Optional<Precondition> condition) {
-        this.caller = caller;
-        this.request = request;
-        this.operationId = operationId;
-        this.path = path;
-        this.key = key;
-        this.cluster = caller.client().forRequest(key, condition);
-    }
+/**
+ * A request that has passed its route's checks, as the route's handler sees it.
+ *
+ * @param key the request's idempotency key, if it has one
+ * @param cluster the metadata client for this request, which applies the token, the idempotency key
+ *     and the precondition
+ */
+public record Call(
+        Caller caller,
+        Request request,
+        String operationId,
+        Map<String, String> path,
+        Optional<RequestKey> key,
+        TokenClient cluster) {
 
     public TokenRow token() {
         return caller.token();
@@ -47,23 +37,6 @@ public final class Call {
     /** Whether the token has not been revoked and has not expired since the request began. */
     public boolean isTokenValid() {
         return caller.valid().getAsBoolean();
-    }
-
-    public String operationId() {
-        return operationId;
-    }
-
-    /** The request's idempotency key, if it has one. */
-    public Optional<RequestKey> key() {
-        return key;
-    }
-
-    /**
-     * The metadata client for this request, which applies the token, the idempotency key and the
-     * precondition.
-     */
-    public TokenClient cluster() {
-        return cluster;
     }
 
     /** Like {@link #cluster}, with a condition that is not from the request's header. */

@@ -222,14 +222,11 @@ public final class Route {
         try {
             handler.handle(
                     request,
-                    body ->
-                            new Call(
-                                    caller,
-                                    request,
-                                    declared.id,
-                                    path,
-                                    key(request, path, body, caller),
-                                    condition),
+                    body -> {
+                        Optional<RequestKey> key = key(request, path, body, caller);
+                        TokenClient cluster = caller.client().forRequest(key, condition);
+                        return new Call(caller, request, declared.id, path, key, cluster);
+                    },
                     responder);
         } catch (StorageException e) {
             // The metadata group checks a change's precondition, and refuses it like any conflict.

@@ -14,15 +14,7 @@ import picocli.CommandLine.Parameters;
         addMethodSubcommands = false,
         description =
                 "Manages the mail addresses and webhooks that are told when a problem begins or ends.")
-public final class NotifyCommands {
-
-    private final Session session;
-    private final Receivers receivers;
-
-    public NotifyCommands(Session session) {
-        this.session = session;
-        this.receivers = new Receivers(session);
-    }
+public record NotifyCommands(Session session) {
 
     @Command(
             name = "add",
@@ -31,24 +23,24 @@ public final class NotifyCommands {
                 "Give one of --mail, --webhook, --slack, --ntfy and --watchdog."
             })
     void add(@Parameters(paramLabel = "NAME") String name, @Mixin ReceiverOptions options) {
-        receivers.add(name, options.settings());
+        new Receivers(session).add(name, options.settings());
         session.print(new DoneReport("added", name));
     }
 
     @Command(name = "list", description = "Lists the receivers, and whether messages reach them.")
     void list() {
-        session.print(ReceiversReport.of(receivers.list()));
+        session.print(ReceiversReport.of(new Receivers(session).list()));
     }
 
     @Command(name = "test", description = "Sends a test message to a receiver.")
     void test(@Parameters(paramLabel = "NAME") String name) {
-        receivers.test(name);
+        new Receivers(session).test(name);
         session.print(new DoneReport("notified", name));
     }
 
     @Command(name = "remove", description = "Removes a receiver.")
     void remove(@Parameters(paramLabel = "NAME") String name) {
-        receivers.remove(name);
+        new Receivers(session).remove(name);
         session.print(new DoneReport("removed", name));
     }
 }

@@ -27,18 +27,12 @@ import picocli.CommandLine.Command;
 
 /** {@code ashlar status}: queries the metadata group and, in parallel, each of its peers. */
 @Command(name = "status", description = "Shows the state of the cluster.")
-public final class StatusCommand implements Runnable {
+public record StatusCommand(Session session) implements Runnable {
 
     /**
      * How long to wait for peers after the group has answered. Only a frozen peer uses all of it.
      */
     private static final Duration PEER_TIMEOUT = Duration.ofMillis(1_200);
-
-    private final Session session;
-
-    public StatusCommand(Session session) {
-        this.session = session;
-    }
 
     @Override
     public void run() {

@@ -36,7 +36,7 @@ import java.util.UUID;
  * The routes that create, show and delete replication groups, and change their roles. A token's
  * prefix must cover a group's name and its volumes.
  */
-public final class ReplicationRoutes {
+public record ReplicationRoutes(JobRunner jobs) {
     private static final String ONE = "/v1/replications/{replication}";
     private static final Duration PROMOTION_TIMEOUT = Duration.ofDays(1);
     private static final Parameter VOLUMES =
@@ -71,12 +71,6 @@ public final class ReplicationRoutes {
             @JsonPropertyDescription(
                             "What to append to the volumes' names. The default is `-test`.")
                     Optional<String> suffix) {}
-
-    private final JobRunner jobs;
-
-    public ReplicationRoutes(JobRunner jobs) {
-        this.jobs = jobs;
-    }
 
     public List<Route> routes() {
         return List.of(

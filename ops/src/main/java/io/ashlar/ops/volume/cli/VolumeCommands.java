@@ -4,6 +4,7 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
@@ -635,7 +636,7 @@ public record VolumeCommands(Session session) {
                                     "With --accept-loss: also promotes a mirror that is missing, was never copied completely, or is from before a flatten. The blocks that it lacks read as zeros.")
                     boolean acceptZeros) {
 
-        VolumeOverride override = new VolumeOverride(session, name, mirror);
+        VolumeOverride override = new VolumeOverride(session, name, new MirrorId(mirror));
         override.replica().ifPresent(session.warnings());
         if (!accept) {
             override.defect().ifPresent(session.warnings());
