@@ -4,6 +4,7 @@ import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.ScheduleSettings;
+import io.ashlar.ops.report.Times;
 import io.ashlar.ops.snapshot.SnapshotsReport;
 import io.ashlar.ops.volume.LastBackup;
 import java.util.Optional;
@@ -47,7 +48,7 @@ public record RunState(
         return new RunState(
                 word,
                 Optional.of(state.runnerName()).filter(_ -> state.running()),
-                good.map(LastBackup::time),
+                good.map(Times::utc),
                 good.map(millis -> LastBackup.age(millis, now)),
                 overdue,
                 state.failures(),

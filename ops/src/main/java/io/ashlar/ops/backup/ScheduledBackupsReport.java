@@ -15,6 +15,7 @@ import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.StoreReference;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.TextTable;
+import io.ashlar.ops.report.Times;
 import io.ashlar.ops.report.Warning;
 import io.ashlar.ops.volume.LastBackup;
 import java.util.Comparator;
@@ -70,7 +71,7 @@ public record ScheduledBackupsReport(
                     ScheduleSummary.of(settings),
                     job.task().keep(),
                     RunState.of(job, settings, now),
-                    LastBackup.time(settings.next(now)));
+                    Times.utc(settings.next(now)));
         }
     }
 

@@ -11,7 +11,7 @@ import io.ashlar.metadata.model.ScheduleCalendar;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.TextTable;
-import io.ashlar.ops.volume.LastBackup;
+import io.ashlar.ops.report.Times;
 import java.util.List;
 import java.util.Map;
 
@@ -51,7 +51,7 @@ public record SchedulesReport(
                     row.recurrence().every().seconds(),
                     ScheduleSummary.of(settings),
                     settings.keep(),
-                    LastBackup.time(settings.next(System.currentTimeMillis())),
+                    Times.utc(settings.next(System.currentTimeMillis())),
                     row.failure());
         }
     }

@@ -22,7 +22,6 @@ import io.ashlar.ops.health.Overview;
 import io.ashlar.ops.health.StatusReport;
 import io.ashlar.ops.health.TopReport;
 import io.ashlar.ops.health.VolumeDiagnosis;
-import io.ashlar.ops.json.Json;
 import io.ashlar.ops.machine.ServersReport;
 import io.ashlar.ops.volume.VolumeReport;
 import io.ashlar.ops.volume.VolumesReport;
@@ -85,8 +84,7 @@ public final class ClusterWatch {
     private volatile View last;
 
     private volatile Set<String> waiting = Set.of();
-    private volatile Content listed =
-            Content.json(Json.line(new VolumesReport(List.of(), Optional.empty())));
+    private volatile Content listed = Content.json(new VolumesReport(List.of(), Optional.empty()));
 
     /**
      * Creates the watch without sending a query.
@@ -102,7 +100,7 @@ public final class ClusterWatch {
         this.metadata = metadata;
         this.peers = peers;
         State nothing = new State(0, Optional.empty(), Optional.empty());
-        this.last = new View(nothing, shown(nothing), Optional.empty());
+        this.last = new View(nothing, Content.json(nothing), Optional.empty());
         this.latest = new CachedQuery<>(this::ask, clock);
         this.allVolumes = new CachedQuery<>(this::listAll, clock);
         this.backups = new CachedQuery<>(() -> BackupSummary.read(metadata), Scanned::rows, clock);
@@ -125,10 +123,6 @@ public final class ClusterWatch {
 
     MetadataClient metadata() {
         return metadata;
-    }
-
-    private static Content shown(State state) {
-        return Content.json(Json.line(state));
     }
 
     /** The JSON of a {@link State}. */
@@ -163,24 +157,17 @@ public final class ClusterWatch {
 
     private Content readLastBackups(List<VolumeId> volumes) {
         return Content.json(
-                Json.line(
-                        metadata
-                                .ask(new Query.ListJobs(volumes), Answer.Jobs.class)
-                                .backups()
-                                .stream()
-                                .collect(
-                                        Collectors.toMap(
-                                                row -> row.volume().value(),
-                                                BackupRow::atMillis,
-                                                Math::max))));
+                metadata.ask(new Query.ListJobs(volumes), Answer.Jobs.class).backups().stream()
+                        .collect(
+                                Collectors.toMap(
+                                        row -> row.volume().value(),
+                                        BackupRow::atMillis,
+                                        Math::max)));
     }
 
     private Content listAll() {
         try {
-            listed =
-                    Content.json(
-                            Json.line(
-                                    VolumesReport.ask(metadata, metadata.volumePages().all(true))));
+            listed = Content.json(VolumesReport.ask(metadata, metadata.volumePages().all(true)));
         } catch (StorageException _) {
             // The previous list stays, and the state reports the failure.
         }
@@ -203,7 +190,7 @@ public final class ClusterWatch {
                             before.atMillis(),
                             Optional.of(String.valueOf(e.getMessage())),
                             before.cluster());
-            last = new View(now, shown(now), last.tables);
+            last = new View(now, Content.json(now), last.tables);
         }
         return last;
     }
@@ -226,7 +213,7 @@ public final class ClusterWatch {
                         found.counts(),
                         OutagesReport.ask(metadata, status));
         State state = new State(System.currentTimeMillis(), Optional.empty(), Optional.of(report));
-        return new View(state, shown(state), Optional.of(overview.cluster()));
+        return new View(state, Content.json(state), Optional.of(overview.cluster()));
     }
 
     private static EventsReport events(List<NewsRow> news) {
@@ -243,7 +230,7 @@ public final class ClusterWatch {
                                             VolumeReport.ask(metadata, view),
                                             VolumeDiagnosis.ask(metadata, view, tables),
                                             VolumeSpaceReport.ask(metadata, view.volume().id())))
-                            .map(detail -> Content.json(Json.line(detail)));
+                            .map(detail -> Content.json(detail));
             case Answer.Rejected(ErrorCode code, _) when code == ErrorCode.NOT_FOUND ->
                     Optional.empty();
             case Answer other ->

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.ops.api.http.Request;
 import io.ashlar.ops.api.http.Response;
+import io.ashlar.ops.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,8 +31,8 @@ public final class Content {
         this.tag = "\"%x-%x\"".formatted(bytes.length, sum.getValue());
     }
 
-    static Content json(String text) {
-        return new Content("application/json", text.getBytes(UTF_8));
+    static Content json(Object value) {
+        return new Content("application/json", Json.line(value).getBytes(UTF_8));
     }
 
     /** The body, which the caller must not modify. */

@@ -1,7 +1,5 @@
 package io.ashlar.ops.console;
 
-import io.ashlar.ops.json.Json;
-
 /**
  * A response that was computed from many table rows.
  *
@@ -13,6 +11,6 @@ record Scanned(Content content, long rows) {
     static final int ROWS_PER_LOOKUP = 200;
 
     static Scanned json(Object value, long rows) {
-        return new Scanned(Content.json(Json.line(value)), rows);
+        return new Scanned(Content.json(value), rows);
     }
 }

@@ -13,8 +13,8 @@ import io.ashlar.metadata.model.replication.ReplicationView;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.TextForm;
 import io.ashlar.ops.report.TextTable;
+import io.ashlar.ops.report.Times;
 import io.ashlar.ops.report.Warning;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -122,10 +122,7 @@ public record ReplicationReport(
                 status.lastBytes(),
                 status.lastMillis(),
                 row.state().points().stream()
-                        .map(point ->
-                                new ReplicaPoint(
-                                        point.name(),
-                                        Instant.ofEpochSecond(point.atMillis() / 1000).toString()))
+                        .map(point -> new ReplicaPoint(point.name(), Times.utc(point.atMillis())))
                         .toList(),
                 List.of());
     }

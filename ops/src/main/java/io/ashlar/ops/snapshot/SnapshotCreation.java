@@ -127,9 +127,7 @@ public final class SnapshotCreation {
                         true);
         Answer answer = metadata.submit(command);
         // A new leader refuses until all servers have reported their feature levels.
-        while (answer instanceof Answer.Rejected(ErrorCode code, String _)
-                && code == ErrorCode.UNAVAILABLE
-                && pause(POLL_INTERVAL)) {
+        while (Rejections.is(answer, ErrorCode.UNAVAILABLE) && pause(POLL_INTERVAL)) {
             answer = metadata.submit(command);
         }
         return Rejections.expect(answer, Answer.Snapshots.class).snapshots();
@@ -164,7 +162,7 @@ public final class SnapshotCreation {
             Optional<SnapshotRow> found =
                     AbridgedViews.reread(planned, metadata::ask).filter(row -> !row.deleted());
             if (found.isEmpty()) {
-                var _ = volumeOf(planned); // throws if the whole volume was deleted
+                var _ = metadata.volume(planned.volume()); // throws if the whole volume was deleted
 
                 throw new AbortedException(abortReason(names, name));
             }
@@ -176,16 +174,9 @@ public final class SnapshotCreation {
                 throw new StorageException(
                         ErrorCode.UNAVAILABLE,
                         "snapshot '%s' was not taken within %d s: %s"
-                                .formatted(
-                                        name,
-                                        timeout.toSeconds(),
-                                        likelyCause(volumeOf(now), now)));
+                                .formatted(name, timeout.toSeconds(), likelyCause(now)));
             }
         }
-    }
-
-    private VolumeView volumeOf(SnapshotRow snapshot) {
-        return metadata.volume(snapshot.volume());
     }
 
     /**
@@ -208,7 +199,8 @@ public final class SnapshotCreation {
                 ErrorCode.CONFLICT, "snapshot '" + name + "' was deleted meanwhile");
     }
 
-    private String likelyCause(VolumeView view, SnapshotRow snapshot) {
+    private String likelyCause(SnapshotRow snapshot) {
+        VolumeView view = metadata.volume(snapshot.volume());
         return snapshot.group()
                 .flatMap(group -> slowest(group.first()))
                 .filter(row -> !row.volume().equals(snapshot.volume()))

@@ -91,11 +91,8 @@ public record KeyRewrap(MetadataClient metadata, MasterKeys keys) {
         for (int i = 0; i < changes.size(); i++) {
             Answer answer = metadata.submit(changes.get(i));
             // After a concurrent change or deletion, the caller reads the volume again.
-            boolean changed =
-                    answer instanceof Answer.Rejected rejected
-                            && (rejected.code() == ErrorCode.CONFLICT
-                                    || rejected.code() == ErrorCode.NOT_FOUND);
-            if (!changed) {
+            if (!Rejections.is(answer, ErrorCode.CONFLICT)
+                    && !Rejections.is(answer, ErrorCode.NOT_FOUND)) {
                 Rejections.expect(answer, Answer.Volume.class);
                 done.add(VolumeReference.of(volumes.get(i), /* hasName= */ true));
             }

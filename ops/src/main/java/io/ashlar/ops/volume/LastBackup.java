@@ -2,9 +2,8 @@ package io.ashlar.ops.volume;
 
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.ops.report.Times;
 import io.ashlar.ops.snapshot.SnapshotsReport;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +30,7 @@ public record LastBackup(String name, String store, String at, long ageSeconds) 
                                 new LastBackup(
                                         row.name(),
                                         row.store(),
-                                        time(row.atMillis()),
+                                        Times.utc(row.atMillis()),
                                         age(row.atMillis(), now(answer)))));
         return all;
     }
@@ -42,10 +41,6 @@ public record LastBackup(String name, String store, String at, long ageSeconds) 
      */
     public static long now(Answer.Jobs answer) {
         return answer.nowMillis() == 0 ? System.currentTimeMillis() : answer.nowMillis();
-    }
-
-    public static String time(long millis) {
-        return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
     public static long age(long millis, long now) {

@@ -37,7 +37,6 @@ public final class VolumeDeletion {
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-    private final MetadataClient metadata;
     private final ClusterAccess cluster;
     private final Runnable pause;
 
@@ -49,7 +48,7 @@ public final class VolumeDeletion {
     /** Lets tests replace the delay between attempts. */
     VolumeDeletion(MetadataClient metadata, Supplier<Optional<TlsFiles>> tls, Runnable pause) {
         this.cluster = ClusterAccess.over(metadata, tls);
-        this.metadata = metadata;
+
         this.pause = pause;
     }
 
@@ -101,16 +100,11 @@ public final class VolumeDeletion {
 
     /** Retries while the volume is in use, and returns the last answer. */
     Answer submit(Command command) {
-        Answer answer = metadata.submit(command);
-        for (int i = 1; i < ATTEMPTS && inUse(answer); i++) {
+        Answer answer = cluster.submit(command);
+        for (int i = 1; i < ATTEMPTS && Rejections.is(answer, ErrorCode.IN_USE); i++) {
             pause.run();
-            answer = metadata.submit(command);
+            answer = cluster.submit(command);
         }
         return answer;
-    }
-
-    private static boolean inUse(Answer answer) {
-        return answer instanceof Answer.Rejected(ErrorCode code, String _)
-                && code == ErrorCode.IN_USE;
     }
 }

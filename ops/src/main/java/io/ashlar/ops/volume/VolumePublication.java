@@ -130,9 +130,7 @@ public record VolumePublication(MetadataClient metadata, String volume, boolean 
         VolumeView view =
                 Answers.retryWhileUnavailable(() -> metadata.submit(command, Answer.Volume.class))
                         .view();
-        if (SnapshotName.of(volume).isEmpty()) {
-            enforced(view);
-        }
+        enforced(view);
         return hosts(view).stream()
                 .filter(report -> report.target().host().equals(hostNqn))
                 .findFirst()
@@ -153,9 +151,11 @@ public record VolumePublication(MetadataClient metadata, String volume, boolean 
                 .toList();
     }
 
-    /** Does not wait for a dead coordinator: its successor starts with the current list. */
+    /** Waits neither for a snapshot nor for a dead coordinator, whose successor reads the list. */
     private VolumeView enforced(VolumeView view) {
-        return view.hasLiveHolder() ? CoordinatorRefresh.await(metadata, view) : view;
+        return SnapshotName.of(volume).isEmpty() && view.hasLiveHolder()
+                ? CoordinatorRefresh.await(metadata, view)
+                : view;
     }
 
     private Publications publications() {
@@ -199,9 +199,7 @@ public record VolumePublication(MetadataClient metadata, String volume, boolean 
                                 new Command.UnpublishVolume(volume, node, number),
                                 Answer.Volume.class)
                         .view();
-        if (SnapshotName.of(volume).isEmpty()) {
-            enforced(view);
-        }
+        enforced(view);
     }
 
     /**

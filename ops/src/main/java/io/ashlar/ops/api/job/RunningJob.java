@@ -50,7 +50,7 @@ public final class RunningJob extends Task<OperationRow, JobResult>
     private static final int MAX_ERROR_LENGTH = 4000;
 
     private final MetadataClient group;
-    private final OperationRow row;
+
     private final OperationAttempt attempt;
     private final TokenClient cluster;
     private final LongSupplier clock;
@@ -80,7 +80,7 @@ public final class RunningJob extends Task<OperationRow, JobResult>
         super("job", attempt, attempt, row);
         this.work = work;
         this.group = group;
-        this.row = row;
+
         this.attempt = attempt;
         this.cluster = caller.forAttempt(this);
         this.redaction = redaction;
@@ -89,12 +89,12 @@ public final class RunningJob extends Task<OperationRow, JobResult>
     }
 
     public UUID id() {
-        return row.id();
+        return arguments().id();
     }
 
     /** The start of the job's first attempt. */
     public Instant createdAt() {
-        return Instant.ofEpochMilli(row.createdAtMillis());
+        return Instant.ofEpochMilli(arguments().createdAtMillis());
     }
 
     /** The request of the rewrite that this job makes, which is the same in all attempts. */
@@ -104,7 +104,7 @@ public final class RunningJob extends Task<OperationRow, JobResult>
 
     /** The number of this attempt, from 1. An earlier one may have done all or part of the work. */
     public long attempt() {
-        return row.attempt();
+        return arguments().attempt();
     }
 
     /**

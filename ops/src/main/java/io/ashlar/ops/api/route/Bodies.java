@@ -1,5 +1,7 @@
 package io.ashlar.ops.api.route;
 
+import static io.ashlar.common.error.StorageException.invalid;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -168,9 +170,5 @@ public final class Bodies {
                             + " must be "
                             + expected);
         }
-    }
-
-    private static StorageException invalid(String detail) {
-        return new StorageException(ErrorCode.INVALID, detail);
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli.session;
 
+import io.ashlar.common.error.StorageException;
 import java.io.Console;
 import java.util.Locale;
 import java.util.Optional;
@@ -24,6 +25,11 @@ public record Confirmation(Optional<UnaryOperator<String>> prompt) {
                                     String line = console.readLine("%s", text);
                                     return line == null ? "" : line; // end of the input
                                 }));
+    }
+
+    /** Asks the question, and throws {@code INVALID} with this outcome unless the user confirms. */
+    public void require(String question, String outcome) {
+        StorageException.require(confirm(question), outcome + ": the answer was not yes");
     }
 
     /** Returns whether to proceed. Any reply other than "y" or "yes" declines. */

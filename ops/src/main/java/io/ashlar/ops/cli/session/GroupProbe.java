@@ -1,6 +1,7 @@
 package io.ashlar.ops.cli.session;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.raft.MetadataGroup;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.raft.PeerSurvey;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** A probe of the metadata peers, made by this process or, after a login, by the API. */
 public interface GroupProbe {
@@ -17,6 +19,34 @@ public interface GroupProbe {
 
     /** Returns the versions of those of these peers that tell theirs. */
     Map<HostPort, String> versions(List<HostPort> peers);
+
+    /** Returns the version of each peer that runs or may run, by its id. */
+    default Map<String, Optional<String>> versionsById(
+            List<PeerState> peers, Answer.Status status) {
+        List<HostPort> reachable =
+                peers.stream().filter(PeerState::isReachable).map(PeerState::address).toList();
+        Map<HostPort, String> versions = versions(reachable);
+        Map<String, Optional<String>> answers = new HashMap<>();
+        for (PeerState peer : peers) {
+            if (peer.role() != PeerState.Role.UNREACHABLE) {
+                answers.put(
+                        name(peer, status).replaceFirst("@.*", ""),
+                        Optional.ofNullable(versions.get(peer.address())));
+            }
+        }
+        return answers;
+    }
+
+    /**
+     * Returns a peer's name in the form {@code id@host:port}, or its address if it is no member.
+     */
+    static String name(PeerState peer, Answer.Status status) {
+        String address = peer.address().toString();
+        return status.peers().stream()
+                .filter(name -> name.endsWith("@" + address))
+                .findFirst()
+                .orElse(address);
+    }
 
     /** Starts a probe. */
     static GroupProbe start(Session session) {

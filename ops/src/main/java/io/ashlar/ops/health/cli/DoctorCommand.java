@@ -11,7 +11,6 @@ import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.raft.PeerSurvey;
 import io.ashlar.ops.cli.session.GroupProbe;
-import io.ashlar.ops.cli.session.PeerVersions;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.health.DoctorReport;
 import io.ashlar.ops.health.doctor.AccessCheck;
@@ -23,12 +22,12 @@ import io.ashlar.ops.report.Warning;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 
@@ -102,15 +101,9 @@ public final class DoctorCommand implements Callable<Integer> {
     }
 
     private void check(Answer.Status status, Answer.Servers servers, PeerSurvey survey) {
-        var _ =
-                survey.over()
-                        .completeOnTimeout(false, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                        .join();
-        List<PeerState> peers = survey.peers();
-        versions =
-                ClusterVersions.of(
-                        PeerVersions.ask(new GroupProbe.Direct(session, survey), peers, status),
-                        servers);
+        GroupProbe probe = new GroupProbe.Direct(session, survey);
+        List<PeerState> peers = probe.peers(Duration.ofMillis(TIMEOUT_MILLIS));
+        versions = ClusterVersions.of(probe.versionsById(peers, status), servers);
         checked.add("servers' disks, ports and versions");
 
         warnings.addAll(AccessCheck.of(servers, session.tlsDirectory().isPresent()));

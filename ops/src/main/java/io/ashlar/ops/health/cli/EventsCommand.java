@@ -3,7 +3,6 @@ package io.ashlar.ops.health.cli;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.VolumeReference;
@@ -65,52 +64,50 @@ public final class EventsCommand implements Runnable {
     public void run() {
 
         List<NewsRow> rows = new ArrayList<>();
-        long next = readNewest(session, rows);
+        long next = readNewest(rows);
         List<NewsRow> newest = rows.subList(Math.max(0, rows.size() - last), rows.size());
         if (follow) {
-            follow(session, next, newest);
+            follow(next, newest);
         } else {
             session.print(EventsReport.of(newest));
         }
     }
 
     /** Reads the whole history only if the newest events include too few matching ones. */
-    private long readNewest(MetadataClient metadata, List<NewsRow> rows) {
-        long end = metadata.ask(new Query.ReadNews(-1, 1), Answer.News.class).next();
+    private long readNewest(List<NewsRow> rows) {
+        long end = session.ask(new Query.ReadNews(-1, 1), Answer.News.class).next();
         if (end - last > 1) {
-            long next = read(metadata, end - last, rows);
+            long next = read(end - last, rows);
             if (rows.size() >= last) {
                 return next;
             }
             rows.clear();
         }
-        return read(metadata, 1, rows);
+        return read(1, rows);
     }
 
     /** Polls for events until standard output is closed. */
-    private void follow(MetadataClient metadata, long from, List<NewsRow> first) {
+    private void follow(long from, List<NewsRow> first) {
         List<NewsRow> rows = new ArrayList<>(first);
         long next = from;
         while (rows.stream().map(EventsReport.Event::of).allMatch(session::printLine)) {
             LockSupport.parkNanos(POLL_NANOS);
             rows.clear();
-            try {
-                next = read(metadata, next, rows);
-            } catch (StorageException e) {
-                if (e.code() != ErrorCode.UNAVAILABLE) {
-                    throw e;
-                } // keep polling; a later poll returns the missed events
-            }
+            // A later poll returns the events that are missed while the group is unavailable.
+            long start = next;
+            next =
+                    StorageException.unless(ErrorCode.UNAVAILABLE, () -> read(start, rows))
+                            .orElse(start);
         }
     }
 
     /**
      * Adds all matching events from {@code from} on to {@code rows}, and returns the next position.
      */
-    private long read(MetadataClient metadata, long from, List<NewsRow> rows) {
+    private long read(long from, List<NewsRow> rows) {
         long next = from;
         while (true) {
-            Answer.News page = EventHistory.read(metadata, next, PAGE);
+            Answer.News page = EventHistory.read(session, next, PAGE);
             page.rows().stream().filter(this::isWanted).forEach(rows::add);
             if (page.rows().size() < PAGE) {
                 return page.next();

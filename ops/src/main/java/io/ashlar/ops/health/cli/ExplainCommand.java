@@ -5,7 +5,6 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -14,6 +13,7 @@ import io.ashlar.ops.cli.session.GroupProbe;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.health.ClusterTables;
 import io.ashlar.ops.health.ExplainReport;
+import io.ashlar.ops.health.Explanation;
 import io.ashlar.ops.health.GroupDiagnosis;
 import io.ashlar.ops.health.Overview;
 import io.ashlar.ops.health.ServerDiagnosis;
@@ -61,7 +61,7 @@ public final class ExplainCommand implements Callable<Integer> {
     public Integer call() {
         GroupProbe probe = GroupProbe.start(session);
         try {
-            session.print(explain(session, probe));
+            session.print(explain(probe));
             return CommandLine.ExitCode.OK;
         } catch (StorageException e) {
             if (e.code() != ErrorCode.UNAVAILABLE) {
@@ -76,27 +76,26 @@ public final class ExplainCommand implements Callable<Integer> {
         }
     }
 
-    private ExplainReport explain(MetadataClient metadata, GroupProbe probe) {
+    private ExplainReport explain(GroupProbe probe) {
         if (subject.isEmpty()) {
-            Overview overview = Overview.ask(metadata, () -> probe.peers(PEER_TIMEOUT));
+            Overview overview = Overview.ask(session, () -> probe.peers(PEER_TIMEOUT));
             return new ExplainReport(overview.troubles(), overview.unexplained());
         }
-        return explainSubject(metadata, ClusterTables.ask(metadata), subject.get());
+        return new ExplainReport(List.of(explain(subject.get())), 0);
     }
 
     /** Explains the volume, server or device with this name, searched in that order. */
-    private static ExplainReport explainSubject(
-            MetadataClient metadata, ClusterTables cluster, String name) {
-        VolumeLookup lookup = new VolumeLookup(metadata);
+    private Explanation explain(String name) {
+        ClusterTables cluster = ClusterTables.ask(session);
+        VolumeLookup lookup = new VolumeLookup(session);
         // A deleted volume's former name does not hide a server or device.
         boolean volumeFirst =
                 server(cluster, name).isEmpty()
-                        || metadata.ask(new Query.ShowVolume(name, /* retained= */ true))
+                        || session.ask(new Query.ShowVolume(name, /* retained= */ true))
                                 instanceof Answer.Volume;
         Optional<VolumeView> volume = volumeFirst ? lookup.find(name) : Optional.empty();
         if (volume.isPresent()) {
-            return new ExplainReport(
-                    List.of(VolumeDiagnosis.ask(metadata, volume.get(), cluster)), 0);
+            return VolumeDiagnosis.ask(session, volume.get(), cluster);
         }
         ServerId server =
                 server(cluster, name)
@@ -109,12 +108,11 @@ public final class ExplainCommand implements Callable<Integer> {
                                                 + " 'ashlar server list'"));
         List<VolumeId> volumes =
                 Stream.concat(
-                                metadata.volumePages().withRetained().all(false).volumes().stream(),
+                                session.volumePages().withRetained().all(false).volumes().stream(),
                                 lookup.withoutName().stream().map(VolumeView::volume))
                         .map(VolumeRow::id)
                         .toList();
-        return new ExplainReport(
-                List.of(ServerDiagnosis.ask(metadata, server, cluster, volumes)), 0);
+        return ServerDiagnosis.ask(session, server, cluster, volumes);
     }
 
     private static Optional<ServerId> server(ClusterTables cluster, String name) {

@@ -9,7 +9,6 @@ import io.ashlar.metadata.api.Query.ShowVersions;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.ops.cli.session.GroupProbe;
-import io.ashlar.ops.cli.session.PeerVersions;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.health.OutagesReport;
 import io.ashlar.ops.health.StatusReport;
@@ -47,8 +46,7 @@ public record StatusCommand(Session session) implements Runnable {
         StatusReport report =
                 StatusReport.of(
                         status, peers.stream().map(peer -> report(peer, status)).toList(), balance);
-        ClusterVersions running =
-                ClusterVersions.of(PeerVersions.ask(probe, peers, status), servers);
+        ClusterVersions running = ClusterVersions.of(probe.versionsById(peers, status), servers);
         session.print(new VersionedStatusReport(report, outages, running, version, replication));
     }
 
@@ -62,7 +60,7 @@ public record StatusCommand(Session session) implements Runnable {
 
     private static PeerReport report(PeerState peer, Answer.Status status) {
         return new PeerReport(
-                PeerVersions.name(peer, status),
+                GroupProbe.name(peer, status),
                 peer.isReachable(),
                 peer.role().name().toLowerCase(Locale.ROOT),
                 peer.isCaughtUp(),

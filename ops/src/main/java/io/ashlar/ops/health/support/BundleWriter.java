@@ -8,6 +8,7 @@ import io.ashlar.common.config.Version;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.file.PrivateFiles;
 import io.ashlar.ops.health.BundleReport;
 import io.ashlar.ops.json.Json;
 import java.io.IOException;
@@ -16,13 +17,11 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -69,11 +68,7 @@ public final class BundleWriter {
 
     private static FileChannel create(Path file) {
         try {
-            return FileChannel.open(
-                    file,
-                    Set.of(CREATE_NEW, WRITE),
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rw-------")));
+            return PrivateFiles.open(file, CREATE_NEW, WRITE);
         } catch (FileAlreadyExistsException e) {
             throw new StorageException(
                     ErrorCode.ALREADY_EXISTS,

@@ -8,7 +8,6 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.SnapshotPages;
 import io.ashlar.metadata.model.FoundSnapshot;
 import io.ashlar.metadata.model.ScheduleSettings;
@@ -112,26 +111,25 @@ public record SnapshotCommands(Session session, Confirmation confirmation) {
                 throw new StorageException(
                         ErrorCode.INVALID, "--deleted cannot be combined with --label");
             }
-            session.print(labelled(session, volume, LabelArguments.pairs(label)));
+            session.print(labelled(volume, LabelArguments.pairs(label)));
             return;
         }
-        session.print(deleted ? DeletedSnapshots.list(session, volume) : report(session, volume));
+        session.print(deleted ? DeletedSnapshots.list(session, volume) : report(volume));
     }
 
-    private static Report report(MetadataClient metadata, Optional<String> volume) {
+    private Report report(Optional<String> volume) {
         if (volume.isPresent()) {
-            VolumeView view = metadata.volumeOrRetained(volume.get());
-            return sized(metadata, SnapshotsReport.of(view, Instant.now()), view.snapshots());
+            VolumeView view = session.volumeOrRetained(volume.get());
+            return sized(SnapshotsReport.of(view, Instant.now()), view.snapshots());
         }
         List<SnapshotRow> all =
-                new SnapshotPages(query -> metadata.ask(query, Answer.Snapshots.class)).all();
-        Map<VolumeId, String> names = metadata.volumePages().withRetained().all(false).names();
-        return sized(metadata, SnapshotsReport.of(names, all, Instant.now()), all);
+                new SnapshotPages(query -> session.ask(query, Answer.Snapshots.class)).all();
+        Map<VolumeId, String> names = session.volumePages().withRetained().all(false).names();
+        return sized(SnapshotsReport.of(names, all, Instant.now()), all);
     }
 
-    private static Report labelled(
-            MetadataClient metadata, Optional<String> volume, Map<String, String> labels) {
-        LabelledSnapshots all = new LabelledSnapshots(metadata);
+    private Report labelled(Optional<String> volume, Map<String, String> labels) {
+        LabelledSnapshots all = new LabelledSnapshots(session);
         Map<VolumeId, String> names = new HashMap<>();
         List<SnapshotRow> rows = new ArrayList<>();
         for (FoundSnapshot found : volume.map(all::ofVolume).orElseGet(() -> all.find("", 0))) {
@@ -140,15 +138,14 @@ public record SnapshotCommands(Session session, Confirmation confirmation) {
                 rows.add(found.row());
             }
         }
-        return sized(metadata, SnapshotsReport.of(names, rows, Instant.now()), rows);
+        return sized(SnapshotsReport.of(names, rows, Instant.now()), rows);
     }
 
-    private static Report sized(
-            MetadataClient metadata, SnapshotsReport list, List<SnapshotRow> rows) {
+    private Report sized(SnapshotsReport list, List<SnapshotRow> rows) {
         return SizedSnapshotsReport.of(
                 list,
                 SpaceQueries.volumes(
-                        metadata, rows.stream().map(SnapshotRow::volume).distinct().toList()));
+                        session, rows.stream().map(SnapshotRow::volume).distinct().toList()));
     }
 
     @Command(
@@ -231,14 +228,10 @@ public record SnapshotCommands(Session session, Confirmation confirmation) {
                     boolean snapshots,
             @Option(names = "--yes", description = "Does not ask for confirmation.") boolean yes) {
         Selection selection = target.selection().limitedTo(every.map(Period::toString));
-        if (snapshots
-                && !yes
-                && !confirmation.confirm(
-                        "Delete all scheduled snapshots of "
-                                + selection.text()
-                                + " permanently?")) {
-            throw new StorageException(
-                    ErrorCode.INVALID, "the schedules were not removed: the answer was not yes");
+        if (snapshots && !yes) {
+            confirmation.require(
+                    "Delete all scheduled snapshots of " + selection.text() + " permanently?",
+                    "the schedules were not removed");
         }
         session.print(schedules().remove(selection, snapshots));
     }
@@ -329,12 +322,10 @@ public record SnapshotCommands(Session session, Confirmation confirmation) {
                             description =
                                     "Deletes the snapshot of the previous content once the revert has succeeded.")
                     boolean deletePrevious) {
-        if (!yes
-                && !confirmation.confirm(
-                        "Revert volume '" + name.volume() + "' to '" + name + "'?")) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
-                    "volume '" + name.volume() + "' was not reverted: the answer was not yes");
+        if (!yes) {
+            confirmation.require(
+                    "Revert volume '" + name.volume() + "' to '" + name + "'?",
+                    "volume '" + name.volume() + "' was not reverted");
         }
         SnapshotRevert revert =
                 new SnapshotRevert(
@@ -359,10 +350,10 @@ public record SnapshotCommands(Session session, Confirmation confirmation) {
     void delete(
             @Parameters(paramLabel = "VOLUME@NAME") SnapshotName name,
             @Option(names = "--yes", description = "Does not ask for confirmation.") boolean yes) {
-        if (!yes && !confirmation.confirm("Delete snapshot '" + name + "' permanently?")) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
-                    "snapshot '" + name + "' was not deleted: the answer was not yes");
+        if (!yes) {
+            confirmation.require(
+                    "Delete snapshot '" + name + "' permanently?",
+                    "snapshot '" + name + "' was not deleted");
         }
         new SnapshotDeletion(session).run(name);
         session.print(new DoneReport("deleted", name.toString()));
