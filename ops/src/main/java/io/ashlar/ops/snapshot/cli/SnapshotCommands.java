@@ -256,7 +256,7 @@ public record SnapshotCommands(Session session, Confirmation confirmation) {
                                             + "snapshot's size).")
                     Optional<ByteSize> size,
             @Mixin SettingOptions settings) {
-        VolumeRow parent = session.volume(of.volume()).volume();
+        VolumeRow parent = session.volumeOrRetained(of.volume()).volume();
 
         List<String> omissions = CopyWarnings.ofClone(session, parent, name);
         VolumeView clone =

@@ -154,6 +154,16 @@ class SnapshotCliTest extends CommandRunner {
     }
 
     @Test
+    void aKeptSnapshotCanBeCloned() {
+        succeeds("snapshot create data@a");
+        succeeds("volume delete data --force --keep-snapshots");
+
+        succeeds("snapshot clone data@a trial");
+
+        succeeds("volume show trial", "\nclone of\ndata@a");
+    }
+
+    @Test
     void theOverviewExplainsKeptSnapshotsThatAreAtRisk() {
         succeeds("snapshot create data@a");
         succeeds("volume delete data --force --keep-snapshots");
