@@ -207,16 +207,17 @@ public record SpaceReport(
                 .orElse("");
     }
 
+    private static String count(long all, long unknown) {
+        return all + (unknown == 0 ? "" : " (%d unknown)".formatted(unknown));
+    }
+
     private TextTable classTable() {
         TextTable table =
                 new TextTable("CLASS", "DEVICES", "USABLE", "USED", "PROVISIONED", "FREE");
         for (ClassSpace row : classes) {
             table.row(
                     row.deviceClass.orElse(""),
-                    row.devices
-                            + (row.devicesUnknown == 0
-                                    ? ""
-                                    : " (%d unknown)".formatted(row.devicesUnknown)),
+                    count(row.devices, row.devicesUnknown),
                     size(row.usableBytes),
                     size(row.usedBytes),
                     new ByteSize(row.provisionedBytes),
@@ -241,10 +242,7 @@ public record SpaceReport(
             boolean limited = row.usableBytes.isPresent();
             table.row(
                     row.prefix + "*",
-                    row.volumes
-                            + (row.volumesUnknown == 0
-                                    ? ""
-                                    : " (%d unknown)".formatted(row.volumesUnknown)),
+                    count(row.volumes, row.volumesUnknown),
                     row.snapshots,
                     limited ? size(row.usableBytes) : "",
                     size(row.usedBytes),
