@@ -1,6 +1,7 @@
 package io.ashlar.ops.snapshot;
 
-import io.ashlar.common.error.ErrorCode;
+import static io.ashlar.common.error.StorageException.invalid;
+
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.dataplane.volume.SnapshotMark;
@@ -27,9 +28,7 @@ public record SnapshotDiff(ClusterAccess cluster) {
         String later =
                 to.or(() -> earlier.map(SnapshotName::volume))
                         .orElseThrow(() ->
-                                new StorageException(
-                                        ErrorCode.INVALID,
-                                        "name the snapshot to compare a mark with: VOLUME@NAME"));
+                                invalid("name the snapshot to compare a mark with: VOLUME@NAME"));
         SnapshotSource source = new VolumeExports(cluster).source(later);
         Optional<SnapshotRow> named =
                 SnapshotMark.isMeant(from) ? Optional.empty() : Optional.of(earlier(from, source));
@@ -69,26 +68,20 @@ public record SnapshotDiff(ClusterAccess cluster) {
     private SnapshotMark mark(String text) {
         return SnapshotMark.parse(text, cluster.clusterId())
                 .orElseThrow(() ->
-                        new StorageException(
-                                ErrorCode.INVALID,
-                                "'%s' is not a complete mark of this cluster".formatted(text)));
+                        invalid("'%s' is not a complete mark of this cluster".formatted(text)));
     }
 
     private SnapshotRow earlier(String name, SnapshotSource later) {
         SnapshotName parsed = VolumeExports.parseSnapshotName(name);
         if (!parsed.volume().equals(later.volume().volume().name())) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
-                    "'" + name + "' and '" + later.name() + "' belong to different volumes");
+            throw invalid("'" + name + "' and '" + later.name() + "' belong to different volumes");
         }
         return cluster.withAllPoints(VolumeExports.taken(later.volume(), parsed));
     }
 
     private static void checkOrder(String from, SnapshotMark since, SnapshotSource later) {
         if (!since.volume().equals(later.volume().volume().id())) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
-                    "the mark belongs to another volume than '" + later.name() + "'");
+            throw invalid("the mark belongs to another volume than '" + later.name() + "'");
         }
         SnapshotMark to = SnapshotMark.of(later.snapshot());
         for (int i = 0; i < to.places().size(); i++) {
@@ -96,8 +89,7 @@ public record SnapshotDiff(ClusterAccess cluster) {
             if (since.of(i)
                     .filter(place -> place.seq() > to.places().get(extent).seq())
                     .isPresent()) {
-                throw new StorageException(
-                        ErrorCode.INVALID,
+                throw invalid(
                         "'%s' is newer than '%s': name the earlier one first"
                                 .formatted(from, later.name()));
             }

@@ -1,8 +1,9 @@
 package io.ashlar.ops.health.notify;
 
+import static io.ashlar.common.error.StorageException.invalid;
+import static io.ashlar.common.error.StorageException.require;
+
 import io.ashlar.common.config.Version;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,10 +41,7 @@ final class WebhookSender implements Sender {
         this.settings = settings;
         this.tls = tls;
         this.url = parse(settings.url());
-        if (!settings.secret().matches("[!-~]*")) {
-            throw new StorageException(
-                    ErrorCode.INVALID, "a token must be one word of printable ASCII");
-        }
+        require(settings.secret().matches("[!-~]*"), "a token must be one word of printable ASCII");
     }
 
     private static URI parse(String text) {
@@ -58,8 +56,7 @@ final class WebhookSender implements Sender {
         } catch (URISyntaxException _) {
             // reported below, without the address
         }
-        throw new StorageException(
-                ErrorCode.INVALID,
+        throw invalid(
                 "the address must have the form https://HOST/PATH or http://HOST/PATH, without a user or a password");
     }
 

@@ -1,9 +1,9 @@
 package io.ashlar.ops.snapshot.cli;
 
+import static io.ashlar.common.error.StorageException.require;
+
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.Period;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.volume.SnapshotMark;
@@ -107,10 +107,7 @@ public record SnapshotCommands(Session session, Confirmation confirmation) {
                                     "Lists only snapshots with this label. Repeat it to require several.")
                     @Nullable List<String> label) {
         if (label != null) {
-            if (deleted) {
-                throw new StorageException(
-                        ErrorCode.INVALID, "--deleted cannot be combined with --label");
-            }
+            require(!deleted, "--deleted cannot be combined with --label");
             session.print(labelled(volume, LabelArguments.pairs(label)));
             return;
         }

@@ -1,8 +1,10 @@
 package io.ashlar.ops.volume.cli;
 
+import static io.ashlar.common.error.StorageException.invalid;
+import static io.ashlar.common.error.StorageException.require;
+
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.crypt.MasterKeys;
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -211,26 +213,19 @@ public record VolumeCommands(Session session) {
                     boolean deleted) {
         Map<String, String> labels = LabelArguments.pairs(label == null ? List.of() : label);
         if (id.isPresent() && (id.get() < 1 || deleted || !labels.isEmpty())) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
+            throw invalid(
                     "--id must be positive, and cannot be combined with --deleted or --label");
         }
         if (deleted) {
-            if (!labels.isEmpty()) {
-                throw new StorageException(
-                        ErrorCode.INVALID, "--deleted cannot be combined with --label");
-            }
+            require(labels.isEmpty(), "--deleted cannot be combined with --label");
             if (!prefix.isEmpty() || state.isPresent() || limit.isPresent() || !after.isEmpty()) {
-                throw new StorageException(
-                        ErrorCode.INVALID,
+                throw invalid(
                         "--deleted cannot be combined with --prefix, --state, --limit or --after");
             }
             session.print(watch, () -> DeletedSnapshots.volumes(session));
             return;
         }
-        if (limit.isPresent() && limit.get() < 1) {
-            throw new StorageException(ErrorCode.INVALID, "--limit must be at least 1");
-        }
+        require(limit.isEmpty() || limit.get() >= 1, "--limit must be at least 1");
         VolumeSelection wanted = new VolumeSelection(prefix, state, after, limit.orElse(0));
         VolumePages pages =
                 id.isPresent()
@@ -415,9 +410,7 @@ public record VolumeCommands(Session session) {
                             description =
                                     "The master key file, with the same keys as on the servers.")
                     Path masterKey) {
-        if (all == name.isPresent()) {
-            throw new StorageException(ErrorCode.INVALID, "name one volume, or add --all");
-        }
+        require(all != name.isPresent(), "name one volume, or add --all");
         MasterKeys keys = MasterKeys.open(masterKey);
 
         KeyRewrap rewrapping = new KeyRewrap(session, keys);
@@ -474,12 +467,8 @@ public record VolumeCommands(Session session) {
                     Optional<OnOff> requireAuth,
             @Option(names = "--json", description = "The same as '-o json'.") boolean json) {
         session.format(json ? OutputFormat.JSON : session.format());
-        if (host.isPresent() == node.isPresent()) {
-            throw new StorageException(ErrorCode.INVALID, "add either --host NQN or --node NODE");
-        }
-        if (node.isPresent() && requireAuth.isPresent()) {
-            throw new StorageException(ErrorCode.INVALID, "--require-auth needs --host NQN");
-        }
+        require(host.isPresent() != node.isPresent(), "add either --host NQN or --node NODE");
+        require(node.isEmpty() || requireAuth.isEmpty(), "--require-auth needs --host NQN");
         VolumePublication publication = new VolumePublication(session, name).only(only);
         Report report =
                 host.isPresent()
@@ -755,9 +744,7 @@ public record VolumeCommands(Session session) {
                     Optional<String> name,
             @Option(names = "--all", description = "Purges all deleted volumes.") boolean all,
             @Option(names = "--yes", description = "Does not ask for confirmation.") boolean yes) {
-        if (all == name.isPresent()) {
-            throw new StorageException(ErrorCode.INVALID, "name one deleted volume, or add --all");
-        }
+        require(all != name.isPresent(), "name one deleted volume, or add --all");
         RecoverableVolumes deleted = new RecoverableVolumes(session);
         List<RecoverableVolume> found =
                 name.map(one -> List.of(deleted.get(one))).orElseGet(() -> deleted.list(""));
