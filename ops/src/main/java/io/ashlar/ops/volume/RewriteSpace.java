@@ -32,30 +32,11 @@ import java.util.stream.Collectors;
  * Reserves the space of a rewrite before its first write. It asks for an upper bound of what the
  * rewrite stores, less a lower bound of what it frees. The first bounds come from block maps. Only
  * if they do not fit is the data read, to count its {@link StoredBytes}.
+ *
+ * @param end the offset below which the rewrite replaces the data
  */
-final class RewriteSpace {
-
-    private final ClusterAccess cluster;
-    private final RewriteAttempt attempt;
-    private final RewriteTarget target;
-    private final VolumeRow volume;
-    private final Undo undo;
-    private final long end;
-
-    /** The rewrite replaces the data below the offset {@code end}. */
-    RewriteSpace(
-            ClusterAccess cluster,
-            RewriteAttempt attempt,
-            RewriteTarget target,
-            Undo undo,
-            long end) {
-        this.cluster = cluster;
-        this.attempt = attempt;
-        this.target = target;
-        this.volume = target.volume();
-        this.undo = undo;
-        this.end = end;
-    }
+record RewriteSpace(
+        ClusterAccess cluster, RewriteAttempt attempt, RewriteTarget target, Undo undo, long end) {
 
     /** Returns what a user can do about a rewrite without room. */
     static String remedy(ClusterAccess cluster, RewriteRow row, VolumeRow volume) {
@@ -84,6 +65,7 @@ final class RewriteSpace {
      * @throws StorageException {@code NO_SPACE} if a device has no room
      */
     void reserve(RewriteContent content, Optional<SnapshotSource> previous) {
+        VolumeRow volume = target.volume();
         Set<DeviceId> devices =
                 view().locations().values().stream()
                         .map(LocationRow::device)
@@ -159,6 +141,7 @@ final class RewriteSpace {
      */
     private ExtentBytes unshared(
             BiFunction<Supplier<BulkClient>, SnapshotCopy.Ranges, ExtentBytes> count) {
+        VolumeRow volume = target.volume();
         if (undo != Undo.NONE && !attempt.row().progress().mixed()) {
             return new ExtentBytes(volume);
         }
@@ -180,6 +163,7 @@ final class RewriteSpace {
     }
 
     private VolumeView view() {
+        VolumeRow volume = target.volume();
         return Answers.retryWhileUnavailable(() -> cluster.volume(volume.name(), volume.id()));
     }
 }
