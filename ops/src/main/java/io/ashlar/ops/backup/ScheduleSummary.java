@@ -39,9 +39,10 @@ public record ScheduleSummary(
     }
 
     /**
-     * Describes the time of a schedule with a calendar, as in {@code sunday 02:30 Europe/Berlin}.
+     * Describes the time and the optional settings for all text lists, as in {@code sunday 02:30
+     * Europe/Berlin}. It is empty if no optional setting is in use.
      */
-    Optional<String> localTime() {
+    Optional<String> details() {
         return timeZone.map(zone -> weekday.map(day -> day + " ").orElse("") + at + " " + zone);
     }
 

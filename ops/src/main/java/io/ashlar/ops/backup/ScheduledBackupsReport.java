@@ -130,8 +130,7 @@ public record ScheduledBackupsReport(
             table.row(
                     String.join(",", s.volumes),
                     s.key.flatMap(StoreReference::name).orElse(s.store),
-                    s.settings.period()
-                            + s.settings.localTime().map(time -> ", " + time).orElse(""),
+                    s.settings.period() + s.settings.details().map(time -> ", " + time).orElse(""),
                     s.keep.text(),
                     s.runs.lastGoodText(),
                     s.next,

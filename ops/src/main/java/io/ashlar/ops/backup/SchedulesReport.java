@@ -54,6 +54,12 @@ public record SchedulesReport(
                     Times.utc(settings.next(System.currentTimeMillis())),
                     row.failure());
         }
+
+        private String details() {
+            return settings.details()
+                    .orElseGet(() ->
+                            ScheduleCalendar.DEFAULT.describe(new Period(every), settings.at()));
+        }
     }
 
     /** Reports these schedules, given the names of their volumes. */
@@ -67,15 +73,14 @@ public record SchedulesReport(
 
     @Override
     public String text() {
-        boolean utc = calendars.isEmpty();
+        boolean utc = schedules.stream().allMatch(s -> s.settings.details().isEmpty());
         TextTable table =
                 new TextTable("VOLUMES", "EVERY", utc ? "AT (UTC)" : "AT", "KEEP", "NEXT", "STATE");
         for (Entry s : schedules) {
-            ScheduleCalendar calendar = calendars.getOrDefault(s.id, ScheduleCalendar.DEFAULT);
             table.row(
                     String.join(",", s.volumes),
                     s.settings.period(),
-                    utc ? s.settings.at() : calendar.describe(new Period(s.every), s.settings.at()),
+                    utc ? s.settings.at() : s.details(),
                     s.keep,
                     s.next,
                     s.failure.isEmpty() ? "well" : "failed: " + s.failure);

@@ -72,7 +72,7 @@ public record SelectorsReport(@JsonUnwrapped Report list, List<Selector> selecto
         private String scheduleText() {
             return "every "
                     + settings.period()
-                    + settings.localTime().map(time -> " (" + time + ")").orElse("")
+                    + settings.details().map(time -> " (" + time + ")").orElse("")
                     + store.map(location -> " to " + location).orElse("")
                     + drillPeriod.map(drill -> ", drill every " + drill).orElse("");
         }

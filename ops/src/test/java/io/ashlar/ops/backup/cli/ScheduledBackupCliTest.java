@@ -154,6 +154,15 @@ class ScheduledBackupCliTest extends CommandRunner {
     }
 
     @Test
+    void theListNamesEveryTimeZoneOnceOneIsNotUtc() {
+        succeeds("snapshot schedule data --every 1w --keep 2", "AT (UTC)");
+        succeeds("snapshot schedule log --every 1d --keep 2 --time-zone Asia/Tokyo");
+
+        succeeds("snapshot schedules", "monday 00:00 UTC", "00:00 Asia/Tokyo");
+        assertFalse(out.contains("AT (UTC)"), out);
+    }
+
+    @Test
     void theLeaderStartsABackupAtTheLocalTime() {
         succeeds("backup schedule data --every 1d --at 02:30 --time-zone Asia/Tokyo --store /b");
         catalog.submit(new Command.RegisterRunner(1, "r1"));
