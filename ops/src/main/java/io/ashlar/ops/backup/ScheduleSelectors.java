@@ -34,6 +34,7 @@ public record ScheduleSelectors(MetadataClient metadata, ScheduleSettings.Kind k
 
     /** Creates or changes a selector. The leader then applies it. */
     public void set(Map<String, String> labels, ScheduleSettings settings) {
+        Schedules.checkLeaderKnows(metadata, settings.level());
         Answers.submitWhenReady(
                 metadata, new Command.SetSelector(labels, settings), Answer.Done.class);
     }

@@ -9,6 +9,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.AppliedSchedule;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Schedule;
 import io.ashlar.metadata.model.ScheduleRow;
@@ -79,6 +80,7 @@ public final class Schedules {
             ScheduleSettings settings,
             boolean protect,
             Consumer<String> warnings) {
+        checkLeaderKnows(metadata, settings.level());
         Command command = new Command.SetSchedule(volumes, settings, System.currentTimeMillis());
         if (kind == Kind.SNAPSHOT) {
             return Answers.submitWhenReady(metadata, command, Answer.Schedules.class)
@@ -98,6 +100,17 @@ public final class Schedules {
                             + ": set it again when all metadata peers are up and run this version");
         }
         return job;
+    }
+
+    /** A leader that is older than a setting would accept the command, and drop the setting. */
+    static void checkLeaderKnows(MetadataClient metadata, int level) {
+        if (level > ClusterVersion.MINIMUM.level()
+                && metadata.ask(new Query.ShowVersions(), Answer.Versions.class).level() < level) {
+            throw new StorageException(
+                    ErrorCode.WRONG_VERSION,
+                    "these settings need cluster version %s: upgrade all metadata peers and servers, then run 'ashlar cluster finalize'"
+                            .formatted(ClusterVersion.ofLevel(level)));
+        }
     }
 
     /** Lists all schedules, oldest first. */

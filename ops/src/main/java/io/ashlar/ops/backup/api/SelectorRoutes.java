@@ -242,7 +242,7 @@ public final class SelectorRoutes {
         ScheduleSettings wanted =
                 change.apply(
                         new Schedules(call.cluster(), kind).current(Selection.labelled(labels)));
-        call.cluster().submit(new Command.SetSelector(labels, wanted), Answer.Done.class);
+        new ScheduleSelectors(call.cluster(), kind).set(labels, wanted);
         return list(call, kind).stream()
                 .filter(status -> status.row().isReplacedBy(labels, wanted))
                 .findFirst()
