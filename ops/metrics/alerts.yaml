@@ -473,11 +473,11 @@ groups:
       description: Damage would go unnoticed. Check the runners and the store.
       command: ashlar status
   - alert: AshlarProtectionMissing
-    expr: max by (kind) (ashlar_cluster_problems{kind=~"no-backup|kit-unconfirmed"}) > 0
+    expr: max by (kind) (ashlar_cluster_problems{kind=~"no-backup|kit-unconfirmed|locks-not-extended"}) > 0
     for: 1d
     labels: {severity: warning}
     annotations:
-      summary: "Volumes have no recent backup, or a recovery kit has no confirmed copy ({{ $labels.kind }})"
+      summary: "Recent backups, a copy of a recovery kit, or the locks of a bucket are missing ({{ $labels.kind }})"
       description: Data could not be restored if the cluster were lost.
       command: ashlar status
   - alert: AshlarTokenExpiring

@@ -33,6 +33,11 @@ public record Protection(Kind kind, Duration period) {
         return kind == Kind.GOVERNANCE || kind == Kind.COMPLIANCE;
     }
 
+    /** Whether the bucket has or may have Object Lock, although backups cannot extend its locks. */
+    public boolean leavesLocksUnextended() {
+        return kind == Kind.UNKNOWN || kind == Kind.NO_RETENTION;
+    }
+
     /** Says what someone with the store's credentials can do to the backups. */
     public String description() {
         String lock =

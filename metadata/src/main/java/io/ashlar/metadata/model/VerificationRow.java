@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param verifiedMillis when the last complete pass began; 0 if there was none
  * @param damage by volume name
  * @param moreDamage whether further volumes may have damaged backups, because the list was full
+ * @param lockWarning why the last backup could not extend the locks of the bucket; usually empty
  */
 public record VerificationRow(
         String location,
@@ -31,7 +32,8 @@ public record VerificationRow(
         Optional<Pass> pass,
         Claim claim,
         List<Damage> damage,
-        boolean moreDamage) {
+        boolean moreDamage,
+        String lockWarning) {
 
     public static final int MAX_DAMAGED_VOLUMES = 64;
 
@@ -80,6 +82,7 @@ public record VerificationRow(
      * The damaged backups of one volume.
      *
      * @param keySource what opens them, as in {@link BackupTask#keyFile}
+     * @param count 0 if the store denies access to the backups, so that none was verified
      * @param backups the names of the first of them
      * @param packs the first unreadable packs, in case the store has refused their damage markers
      * @param listing a hash of the volume's list of backups, which a repair or deletion changes
@@ -100,6 +103,15 @@ public record VerificationRow(
             cause = cause.length() > MAX_TEXT ? cause.substring(0, MAX_TEXT) : cause;
             packs = packs.stream().limit(MAX_NAMES).toList();
         }
+
+        /** Returns the damage of a volume whose objects cannot be listed or opened. */
+        public static Damage inaccessible(String volume, String keySource, String cause) {
+            return new Damage(volume, keySource, 0, List.of(), cause, List.of(), 0);
+        }
+
+        public boolean isInaccessible() {
+            return count == 0;
+        }
     }
 
     /** Copies the list. */
@@ -119,7 +131,8 @@ public record VerificationRow(
                 Optional.empty(),
                 new Claim(0, false, 0, ""),
                 List.of(),
-                false);
+                false,
+                "");
     }
 
     /** The word by which commands select the store. */
@@ -227,6 +240,10 @@ public record VerificationRow(
 
     public VerificationRow withMoreDamage(boolean more) {
         return copy().with(VerificationRow::moreDamage, more).build();
+    }
+
+    public VerificationRow withLockWarning(String warning) {
+        return copy().with(VerificationRow::lockWarning, warning).build();
     }
 
     /** Returns the row as a change stores it, for a store that has this name. */

@@ -467,7 +467,8 @@ public final class Samples {
                     List.of(
                             new VerificationRow.Damage(
                                     "db", "/key", 12, List.of("b"), "rot", List.of("p"), -13)),
-                    true);
+                    true,
+                    "");
     private static final SourceRow.Claim SOURCE_CLAIM = new SourceRow.Claim(7, new UUID(9, 8));
     private static final SourceRow SOURCE =
             new SourceRow(

@@ -68,9 +68,9 @@ public record BackupCreation(
      * Extends the locks that protect a backup. This comes after the backup is recorded, so that the
      * next one builds on it even if this fails.
      */
-    private static Backup locked(Backups backups, Backup backup) {
+    private Backup locked(Backups backups, Backup backup) {
         try {
-            backups.extendLocks(List.of(backup.volume()));
+            new StoreVerifications(cluster).extendLocks(backups, store, List.of(backup.volume()));
             return backup;
         } catch (StorageException e) {
             throw new StorageException(

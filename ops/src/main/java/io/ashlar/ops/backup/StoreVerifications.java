@@ -2,16 +2,22 @@ package io.ashlar.ops.backup;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.objects.Protection;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.metadata.model.VerificationRow;
+import io.ashlar.ops.backup.store.Backups;
+import java.util.List;
 import java.util.function.BiFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads and changes what the mapping tables record of the stores' periodic verification. */
 public record StoreVerifications(MetadataClient metadata) {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreVerifications.class);
     private static final int MAX_ATTEMPTS = 16;
 
     public Answer.NamedStores list() {
@@ -33,6 +39,23 @@ public record StoreVerifications(MetadataClient metadata) {
                 .filter(row -> row.location().equals(location))
                 .findAny()
                 .orElse(VerificationRow.initial(location, "", all.nowMillis()));
+    }
+
+    /**
+     * Extends the locks of these volumes' backups. A bucket whose locks cannot be extended is a
+     * reminder in the cluster's status, until a later backup can extend them.
+     */
+    public void extendLocks(Backups backups, String location, List<String> volumes) {
+        Protection protection = backups.extendLocks(volumes);
+        String warning = protection.leavesLocksUnextended() ? protection.description() : "";
+        try {
+            if (!at(list(), location).lockWarning().equals(warning)) {
+                change(location, (row, _) -> row.withLockWarning(warning));
+            }
+        } catch (StorageException e) {
+            // Only stores that the cluster uses have a row, and none has one during an upgrade.
+            LOG.debug("the protection of {} is not recorded: {}", location, e.getMessage());
+        }
     }
 
     /**

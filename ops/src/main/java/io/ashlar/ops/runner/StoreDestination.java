@@ -4,6 +4,7 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.backup.StoreVerifications;
 import io.ashlar.ops.backup.store.Backup;
 import io.ashlar.ops.backup.store.BackupStoreAccess;
 import io.ashlar.ops.backup.store.Backups;
@@ -23,6 +24,7 @@ import java.util.function.DoubleConsumer;
 final class StoreDestination implements Destination {
     private final ClusterId cluster;
     private final Backups backups;
+    private final StoreVerifications verifications;
     private final DrillHolds drillHolds;
     private final ClusterRecorder recorder;
     private final BackupStoreAccess store;
@@ -36,6 +38,7 @@ final class StoreDestination implements Destination {
             DrillHolds drillHolds,
             ClusterRecorder recorder) {
         this.cluster = cluster;
+        this.verifications = new StoreVerifications(access);
         this.drillHolds = drillHolds;
         this.recorder = recorder;
         this.store = BackupStoreAccess.of(job.task());
@@ -84,7 +87,8 @@ final class StoreDestination implements Destination {
 
     @Override
     public void extendLocks() {
-        backups.extendLocks(saved.stream().map(Backup::volume).toList());
+        verifications.extendLocks(
+                backups, store.location(), saved.stream().map(Backup::volume).toList());
     }
 
     @Override

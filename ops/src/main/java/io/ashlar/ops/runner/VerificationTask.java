@@ -128,12 +128,21 @@ final class VerificationTask extends Task<VerificationRow, String> {
         return withStore(store -> store.volumes().stream().sorted().toList());
     }
 
-    private long totalBytes(Backups store, List<String> volumes) {
-        long total = 0;
-        for (String volume : volumes) {
-            total += unlessForeign(volume, () -> store.scan(volume).packBytes()).orElse(0L);
+    private static long totalBytes(Backups store, List<String> volumes) {
+        return volumes.stream()
+                .mapToLong(volume -> ifAccessible(() -> store.scan(volume).packBytes()).orElse(0L))
+                .sum();
+    }
+
+    private static <R> Optional<R> ifAccessible(Supplier<R> read) {
+        try {
+            return Optional.of(read.get());
+        } catch (StorageException e) {
+            if (!VolumeScan.isInaccessible(e)) {
+                throw e;
+            }
+            return Optional.empty();
         }
-        return total;
     }
 
     /** Reads a part of a volume's backups, and returns whether there is more. */
@@ -182,7 +191,7 @@ final class VerificationTask extends Task<VerificationRow, String> {
 
     private void recheckDamage() {
         for (Damage known : row.damage()) {
-            if (withStore(store -> store.scan(known.volume()).listing()) != known.listing()) {
+            if (hasChanged(known)) {
                 recheck(known.volume());
             }
         }
@@ -201,6 +210,15 @@ final class VerificationTask extends Task<VerificationRow, String> {
         return row.damage().size() < VerificationRow.MAX_DAMAGED_VOLUMES;
     }
 
+    /** Backups that were not accessible are unread, so only reading them ends their problem. */
+    private boolean hasChanged(Damage known) {
+        if (known.isInaccessible()) {
+            return !volumes().contains(known.volume());
+        }
+        return !withStore(store -> ifAccessible(() -> store.scan(known.volume()).listing()))
+                .equals(Optional.of(known.listing()));
+    }
+
     private void recheck(String volume) {
         var _ = withVolume(volume, (scan, key) -> recordDamage(volume, scan, key));
     }
@@ -214,7 +232,11 @@ final class VerificationTask extends Task<VerificationRow, String> {
         return record(current -> current.withDamage(volume, found));
     }
 
-    /** Runs work with the key that fits a volume's backups. Without one, they are not ours. */
+    /**
+     * Runs work with the key that fits a volume's backups. Without one, they are not ours. If they
+     * are not accessible, that is recorded as their damage, so that the other volumes are still
+     * verified.
+     */
     private <R> Optional<R> withVolume(String volume, BiFunction<VolumeScan, String, R> work) {
         for (String keySource : keySources) {
             try (Backups store = open(keySource)) {
@@ -222,38 +244,32 @@ final class VerificationTask extends Task<VerificationRow, String> {
                 if (isOurs(volume, scan)) {
                     return Optional.of(work.apply(scan, keySource));
                 }
+            } catch (StorageException e) {
+                if (!VolumeScan.isInaccessible(e)) {
+                    throw e;
+                }
+                var _ = volumes(); // throws if the whole store has failed
+                Damage found = Damage.inaccessible(volume, keySource, Reason.of(e));
+                record(current -> current.withDamage(volume, Optional.of(found)));
+                return Optional.empty();
             }
         }
+
         return Optional.empty();
     }
 
-    /** All backups in a registered store have its key. */
+    /**
+     * All backups in a registered store have its key. In another store, an unreadable directory may
+     * belong to another user, or have another key, unless the cluster has a volume of that name.
+     */
     private boolean isOurs(String volume, VolumeScan scan) {
         try {
-            return !row.store().isEmpty() || unlessForeign(volume, scan::isReadable).orElse(false);
+            return !row.store().isEmpty() || scan.isReadable();
         } catch (StorageException e) {
-            if (e.code() != ErrorCode.CORRUPT) {
+            if (e.code() != ErrorCode.CORRUPT && !VolumeScan.isInaccessible(e)) {
                 throw e;
             }
-            return true;
-        }
-    }
-
-    /**
-     * Ignores an unreadable directory in a store that is not registered, unless the cluster has a
-     * volume of that name. It may belong to another user, or have another key.
-     */
-    private <R> Optional<R> unlessForeign(String volume, Supplier<R> read) {
-        try {
-            return Optional.of(read.get());
-        } catch (StorageException e) {
-            if ((e.code() == ErrorCode.CORRUPT || e.code() == ErrorCode.IO)
-                    && row.store().isEmpty()
-                    && !(context.cluster().ask(new Query.ShowVolume(volume))
-                            instanceof Answer.Volume)) {
-                return Optional.empty();
-            }
-            throw e;
+            return context.cluster().ask(new Query.ShowVolume(volume)) instanceof Answer.Volume;
         }
     }
 

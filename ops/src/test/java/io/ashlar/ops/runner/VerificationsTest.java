@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.objects.Protection;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -253,6 +254,45 @@ class VerificationsTest extends CommandRunner {
         new TestRunner(1).workAfter(Duration.ofDays(1));
 
         assertContains(theProblem(ProblemKind.BACKUP_DAMAGED), "db@monday");
+    }
+
+    @Test
+    void aVolumeThatIsNotAccessibleIsAProblemAndTheNextIsStillVerified() throws IOException {
+        try (Backups backups = open()) {
+            SampleBackups.addOf(backups, PREDECESSOR, "web", "old");
+        }
+        rot(store.resolve("web"));
+        // A link to itself fails for root too, unlike missing permissions.
+        Path packs = store.resolve("db/packs");
+        Path away = Files.move(packs, directory.resolve("away"));
+        Files.createSymbolicLink(packs, packs);
+        TestRunner runner = new TestRunner(1);
+        runner.workAfter(Duration.ofDays(1));
+        List<String> found = problems(ProblemKind.BACKUP_DAMAGED);
+        assertContains(found.toString(), "'db' in store 'main' are not accessible", "web@old");
+
+        Files.delete(packs);
+        Files.move(away, packs);
+        runner.workAfter(Duration.ofMinutes(2));
+        assertEquals(found, problems(ProblemKind.BACKUP_DAMAGED), "nothing has read them yet");
+        succeeds(found.getFirst().replaceAll(".*'ashlar (backup verify [^']*)'.*", "$1"));
+        assertContains(theProblem(ProblemKind.BACKUP_DAMAGED), "web@old");
+    }
+
+    @Test
+    void locksThatABackupCannotExtendAreAReminderUntilOneCan() {
+        backUpWith(Protection.of(Protection.Kind.UNKNOWN));
+        succeeds("status", "store 'main' is unknown, so no lock is extended");
+        backUpWith(Protection.of(Protection.Kind.NO_RETENTION));
+        succeeds("status", "has no default retention");
+        backUpWith(new Protection(Protection.Kind.COMPLIANCE, Duration.ofDays(40)));
+        assertFalse(succeeds("status").contains("protection of store"));
+    }
+
+    private void backUpWith(Protection protection) {
+        try (Backups backups = SampleBackups.protectedBy(protection)) {
+            new StoreVerifications(cluster).extendLocks(backups, store.toString(), List.of("db"));
+        }
     }
 
     @Test

@@ -35,6 +35,7 @@ public final class BackupProblems {
 
     private static Problem damaged(VerificationRow row, VerificationRow.Damage damage) {
         String volume = damage.volume();
+
         List<String> names = damage.backups().stream().map(name -> volume + "@" + name).toList();
         int more = damage.count() - names.size();
         String options =
@@ -43,6 +44,13 @@ public final class BackupProblems {
                         row.store().isEmpty()
                                 ? damage.keySource()
                                 : StoreReference.toStore(row.store()));
+        String cause = Utf8.oneLine(damage.cause(), VerificationRow.MAX_TEXT);
+        if (damage.isInaccessible()) {
+            return ProblemKind.BACKUP_DAMAGED.of(
+                    volume,
+                    "the backups of '%s' in store '%s' are not accessible (%s). Correct that, and run 'ashlar backup verify %1$s %4$s'"
+                            .formatted(volume, row.nameOrLocation(), cause, options));
+        }
         String others =
                 row.damage().size() > ProblemKind.MAX_LISTED
                         ? ". The store has damaged backups of %s%s volumes"
@@ -55,7 +63,7 @@ public final class BackupProblems {
                                 row.nameOrLocation(),
                                 String.join(", ", names),
                                 more > 0 ? " and " + more + " more" : "",
-                                Utf8.oneLine(damage.cause(), VerificationRow.MAX_TEXT),
+                                cause,
                                 volume,
                                 options,
                                 names.isEmpty() ? volume : names.getFirst(),
@@ -90,7 +98,20 @@ public final class BackupProblems {
                                 !store.kitConfirmed()
                                         && tables.version().isAtLeast(ClusterVersion.V0_4_0))
                         .map(BackupProblems::unconfirmed);
-        return Stream.concat(leader.findings().unprotected().stream(), kits).toList();
+        Stream<Problem> locks =
+                tables.table(Schema.VERIFICATIONS).rows().stream()
+                        .filter(row -> !row.lockWarning().isEmpty())
+                        .map(BackupProblems::unlocked);
+        return Stream.of(leader.findings().unprotected().stream(), kits, locks)
+                .flatMap(problems -> problems)
+                .toList();
+    }
+
+    private static Problem unlocked(VerificationRow row) {
+        return ProblemKind.LOCKS_NOT_EXTENDED.of(
+                row.nameOrLocation(),
+                "the protection of store '%s' is %s"
+                        .formatted(row.nameOrLocation(), row.lockWarning()));
     }
 
     private static Problem unconfirmed(StoreRow store) {

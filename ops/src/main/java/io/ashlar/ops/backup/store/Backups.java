@@ -256,9 +256,7 @@ public final class Backups implements AutoCloseable {
      */
     public Protection extendLocks(Collection<String> volumes) {
         Protection protection = ObjectLocks.extend(objects, key, environment, volumes);
-        if (!volumes.isEmpty()
-                && (protection.kind() == Protection.Kind.UNKNOWN
-                        || protection.kind() == Protection.Kind.NO_RETENTION)) {
+        if (!volumes.isEmpty() && protection.leavesLocksUnextended()) {
             environment.warnings().accept("the store's protection is " + protection.description());
         }
         return protection;

@@ -3,7 +3,9 @@ package io.ashlar.ops.backup.store;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.ObjectStore;
+import io.ashlar.common.objects.StoreRefusal;
 import io.ashlar.metadata.model.VerificationRow.Damage;
+import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -52,6 +54,16 @@ public final class VolumeScan {
     public static boolean hidesAllBackups(StorageException e) {
         return Set.of(ErrorCode.CORRUPT, ErrorCode.INVALID, ErrorCode.WRONG_VERSION)
                 .contains(e.code());
+    }
+
+    /**
+     * Whether a failure is a refusal or an error of the file system, which may concern only one
+     * volume, and which a repetition will not end.
+     */
+    public static boolean isInaccessible(StorageException e) {
+        return e.code() == ErrorCode.IO
+                || e.getCause() instanceof FileSystemException
+                || StoreRefusal.caused(e);
     }
 
     /** The size of all packs. It needs no key. */

@@ -1,6 +1,7 @@
 package io.ashlar.ops.backup.store;
 
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.objects.Protection;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
@@ -56,6 +57,18 @@ public final class SampleBackups {
             backups.create(volume.write(0, 0, 1).snapshot(Instant.now()), name, false, _ -> {});
         }
         return backups;
+    }
+
+    /** Opens an empty store that has this kind of protection. */
+    public static Backups protectedBy(Protection protection) {
+        ModelBackups model = new ModelBackups();
+        return model.backups(
+                new ForwardingStore(model.store) {
+                    @Override
+                    public Protection protection() {
+                        return protection;
+                    }
+                });
     }
 
     /** Makes a backup of a volume of this cluster. */

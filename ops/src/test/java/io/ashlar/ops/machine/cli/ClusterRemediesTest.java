@@ -59,6 +59,9 @@ class ClusterRemediesTest extends Remedies {
                             ProblemKind.VERIFICATION_OVERDUE.id(),
                             "ops/runner/VerificationsTest#verificationThatFallsBehindIsAProblemUnlessItIsOff"),
                     Map.entry(
+                            ProblemKind.LOCKS_NOT_EXTENDED.id(),
+                            "ops/runner/VerificationsTest#locksThatABackupCannotExtendAreAReminderUntilOneCan"),
+                    Map.entry(
                             ProblemKind.CERTIFICATE_EXPIRING.id(),
                             "ops/cli/WarningsCliTest#aSharedAuthorityIsOneProblemUntilEachDaemonHasReloaded"),
                     Map.entry(
