@@ -130,7 +130,7 @@ public final class ClusterState {
                 selectors.stream().map(ClusterState::describe).toList(),
                 tokens.tokens().stream()
                         .filter(token -> token.metered() && token.role() != Role.REPLICATION)
-                        .map(ClusterState::describe)
+                        .map(this::describe)
                         .toList(),
                 receivers.stream().map(row -> describe(row, access)).toList(),
                 groups.stream().map(ReplicationRow::name).toList());
@@ -191,7 +191,7 @@ public final class ClusterState {
         return new ClusterRecord.Receiver(row.name(), row.kind(), row.target(), secret);
     }
 
-    private static ClusterRecord.Tenant describe(TokenRow token) {
+    private ClusterRecord.Tenant describe(TokenRow token) {
         return new ClusterRecord.Tenant(
                 token.name(),
                 token.hash(),
@@ -200,7 +200,7 @@ public final class ClusterState {
                 token.quota(),
                 token.limits(),
                 token.lifetimeMillis(),
-                token.renews() ? 0 : token.expiresAtMillis());
+                token.renews() && !token.expired(atMillis()) ? 0 : token.expiresAtMillis());
     }
 
     public ClusterId id() {

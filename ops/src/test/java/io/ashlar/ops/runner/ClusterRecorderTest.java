@@ -1,12 +1,18 @@
 package io.ashlar.ops.runner;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.ops.backup.ClusterState;
 import io.ashlar.ops.backup.store.BackupStoreAccess;
 import io.ashlar.ops.backup.store.Backups;
 import io.ashlar.ops.backup.store.ClusterRecord;
+import io.ashlar.ops.backup.store.HangingFile;
+import io.ashlar.ops.cli.CommandRunner;
 import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
@@ -21,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The runner updates the cluster's record in its stores. */
 class ClusterRecorderTest {
+    private static final Duration HANG = Duration.ofSeconds(60);
+
     private final MemoryCluster cluster = MemoryCluster.withTwoVolumes();
     private final AtomicLong nanos = new AtomicLong();
     private final ClusterRecorder recorder =
@@ -72,6 +80,25 @@ class ClusterRecorderTest {
     }
 
     @Test
+    void aTokenThatHasExpiredIsNotRecordedAsOneThatRenews() {
+        CommandRunner cli = new CommandRunner();
+        cli.connectTo(cluster);
+        cli.succeeds("token create shop --role volumes --prefix shop-");
+        cli.succeeds("token renew shop");
+        assertEquals(0, recordedExpiry());
+        cluster.pass(Duration.ofDays(4000));
+        assertNotEquals(0, recordedExpiry());
+    }
+
+    private long recordedExpiry() {
+        return ClusterState.read(ClusterAccess.over(cluster, Optional::empty))
+                .record()
+                .tenants()
+                .getFirst()
+                .expiresAtMillis();
+    }
+
+    @Test
     void aClusterThatHasMadeNoBackupWritesNothing() throws InterruptedException {
         poll();
         assertEquals(0, cluster.asked(Query.CopyTables.class));
@@ -89,6 +116,30 @@ class ClusterRecorderTest {
         poll();
 
         assertEquals(1, cluster.asked(Query.CopyTables.class));
+    }
+
+    @Test
+    void aStoreThatHangsDelaysNoOtherAndTakesOneThread() throws IOException, InterruptedException {
+        backUp();
+        Path key = directory.resolveSibling("key");
+        Path other = Files.createDirectory(directory.resolveSibling("other"));
+        cluster.schedule(
+                "1d",
+                new BackupTask(other.toString(), key.toString(), BackupTask.Keep.ALL),
+                0,
+                "log");
+        try (HangingFile _ = new HangingFile(key)) {
+            for (String[] names : new String[][] {{"data", "a"}, {"a", "b"}}) {
+                cluster.accept(new Command.RenameVolume(names[0], names[1], false));
+                assertTimeoutPreemptively(
+                        HANG,
+                        () -> {
+                            while (recorder.poll().size() != 1 || !recorded().contains(names[1])) {
+                                Thread.onSpinWait();
+                            }
+                        });
+            }
+        }
     }
 
     @Test
