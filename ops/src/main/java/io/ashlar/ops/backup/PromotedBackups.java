@@ -47,24 +47,24 @@ public record PromotedBackups(
     }
 
     private boolean takeOver(ClusterState.Promotion promotion, ClusterRecords.Version record) {
-        Map<String, VolumeId> byDisk = new HashMap<>();
+        Map<String, Long> earlierIds = new HashMap<>();
+        record.content()
+                .volumes()
+                .forEach(volume -> earlierIds.put(volume.identity(), volume.id()));
+        Map<Long, VolumeRow> promoted = new HashMap<>();
         for (VolumeId volume : promotion.volumes()) {
             DiskIdentity disk = state.disk(volume);
-            byDisk.put(disk.toString(), volume);
+            long earlier = earlierIds.getOrDefault(disk.toString(), 0L);
             backups.takeovers()
                     .takeOver(
                             state.id().toString(),
                             volume,
                             promotion.from(),
+                            earlier,
                             disk,
                             promotion.contentMillis(),
                             state.atMillis());
-        }
-        Map<Long, VolumeRow> promoted = new HashMap<>();
-        for (ClusterRecord.Volume volume : record.content().volumes()) {
-            Optional.ofNullable(byDisk.get(volume.identity()))
-                    .flatMap(state::volume)
-                    .ifPresent(row -> promoted.put(volume.id(), row));
+            state.volume(volume).ifPresent(row -> promoted.put(earlier, row));
         }
         RestoredSchedules schedules =
                 new RestoredSchedules(cluster, record.store(), store, warnings);

@@ -26,6 +26,7 @@ final class RestoreSpace {
         Answer.Servers servers = cluster.serverDetails();
         this.free =
                 servers.servers().stream()
+                        .filter(server -> !server.draining())
                         .map(server ->
                                 Optional.ofNullable(servers.reports().get(server.id()))
                                         .map(ServerReport::devices)

@@ -224,11 +224,13 @@ final class RestoredConfiguration {
      * Sets everything.
      *
      * @param restored the volumes that are complete, by their ids in the plan
+     * @param outstanding the ids of the volumes that a repetition is to restore
      * @param attempt runs a step, which it is given with its subject, and returns whether it
      *     succeeds
      */
     void apply(
             Map<Long, VolumeRow> restored,
+            Set<Long> outstanding,
             Takeovers takeovers,
             BiPredicate<String, Runnable> attempt) {
         List<ClusterRecord.Selector> selectors =
@@ -240,27 +242,23 @@ final class RestoredConfiguration {
                         .filter(selector ->
                                 isWanted(selector.settings()) && !affectsOthers(selector))
                         .toList();
-        Set<Long> leftOut =
-                plan.volumes().stream()
-                        .filter(volume -> volume.choice() instanceof RestorePlan.LeftOut)
-                        .map(RestorePlan.Volume::id)
-                        .collect(Collectors.toSet());
         for (ClusterRecord.Schedule schedule : allSchedules()) {
-            List<Long> ids =
-                    schedule.volumes().stream().filter(id -> !leftOut.contains(id)).toList();
+
             List<VolumeRow> volumes =
-                    ids.stream().flatMap(id -> Stream.ofNullable(restored.get(id))).toList();
+                    schedule.volumes().stream()
+                            .flatMap(id -> Stream.ofNullable(restored.get(id)))
+                            .toList();
             if (volumes.isEmpty()
                     || !isWanted(schedule.settings())
                     || isGivenBy(selectors, schedule, volumes.getFirst())) {
                 continue;
             }
             String subject = "a schedule of " + volumes.getFirst().name();
-            if (volumes.size() == ids.size()) {
-                var _ = attempt.test(subject, () -> schedules.set(volumes, schedule.settings()));
-            } else { // a run for these volumes could prune the instant that they share with the
-                // others
+            if (schedule.volumes().stream().anyMatch(outstanding::contains)) {
+                // A run for these volumes could prune the instant that they share with the others.
                 warnings.accept(subject + " is not set until its other volumes are restored too");
+            } else {
+                var _ = attempt.test(subject, () -> schedules.set(volumes, schedule.settings()));
             }
         }
 

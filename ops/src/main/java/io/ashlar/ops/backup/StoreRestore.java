@@ -4,7 +4,6 @@ import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.DiskIdentity;
-import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -25,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -85,6 +85,9 @@ public final class StoreRestore {
     private final List<String> restored = new ArrayList<>();
     private final Map<String, String> failed = new TreeMap<>();
 
+    /** Whether the backups of some volumes stay those of the other cluster until a promotion. */
+    private boolean hasReplicas;
+
     /** Makes the plan, and compares it with the cluster. This changes nothing. */
     public StoreRestore(
             ClusterAccess cluster,
@@ -139,6 +142,7 @@ public final class StoreRestore {
                 leftOut.add(new OmittedVolume(volume.name(), reason));
             } else if (same.filter(ClusterState::isReplica).isPresent()) {
                 leftOut.add(new OmittedVolume(volume.name(), "this cluster has its replica"));
+                hasReplicas = true;
             } else if (same.isPresent()) {
                 others.remove(same.get());
                 existing.add(volume.name());
@@ -165,8 +169,7 @@ public final class StoreRestore {
      */
     private Optional<String> conflict(
             RestorePlan.Volume volume, VolumeRow row, Set<Long> pendingInstants) {
-        if (volume.disk().isEmpty()
-                || (volume.choice() instanceof Restorable from && isRestoredFrom(from, row))) {
+        if (volume.disk().isEmpty() || isRestoredAsPlanned(volume, row)) {
             return Optional.empty();
         }
         String own = before.id().toString();
@@ -178,11 +181,26 @@ public final class StoreRestore {
         boolean partnerIsPending =
                 volume.choice() instanceof Restorable from
                         && pendingInstants.contains(from.backup().atMillis());
-        boolean isOfOtherPlan =
-                row.labels().getOrDefault(Labels.RESTORED_BY, "").startsWith(requestPrefix())
-                        && !backups.takeovers().hasTakenOver(own, disk, plan.cluster());
         return Optional.of("it was restored from another backup")
-                .filter(_ -> partnerIsPending || isOfOtherPlan);
+                .filter(_ -> partnerIsPending || isOfOtherPlan(volume, disk, row));
+    }
+
+    /**
+     * Whether this command has restored a volume from this store at another instant. After a
+     * takeover, the backup that it used may have been pruned.
+     */
+    private boolean isOfOtherPlan(RestorePlan.Volume volume, DiskIdentity disk, VolumeRow row) {
+        if (!(volume.choice() instanceof Restorable from)) {
+            return false;
+        }
+        long until = options.scope.untilMillis();
+        return backups.takeovers()
+                .contentMillis(before.id().toString(), disk, plan.cluster())
+                .filter(content -> content > 0)
+                .map(content -> content < from.backup().atMillis() || content > until)
+                .orElseGet(() ->
+                        backups.list(Optional.of(from.backup().volume())).stream()
+                                .anyMatch(other -> isRestoredFrom(other, row)));
     }
 
     private void classifyAbsent(RestorePlan.Volume volume, Optional<VolumeRow> named) {
@@ -208,19 +226,23 @@ public final class StoreRestore {
     /** If the store does not show which volume is meant, the operator has chosen by name. */
     private boolean isMadeFor(RestorePlan.Volume volume, VolumeRow row) {
         return volume.choice() instanceof Restorable from
-                ? isRestoredFrom(from, row)
+                ? isRestoredFrom(from.backup(), row)
                         || isRestoring(from, row, true)
                         || isRestoring(from, row, false)
                 : volume.disk().isEmpty();
     }
 
-    private boolean isRestoredFrom(Restorable from, VolumeRow row) {
-        return BackupRestore.hasRestored(request(from, true), row)
-                || BackupRestore.hasRestored(request(from, false), row);
+    private boolean isRestoredAsPlanned(RestorePlan.Volume volume, VolumeRow row) {
+        return volume.choice() instanceof Restorable from && isRestoredFrom(from.backup(), row);
+    }
+
+    private boolean isRestoredFrom(Backup backup, VolumeRow row) {
+        return BackupRestore.hasRestored(request(backup, true), row)
+                || BackupRestore.hasRestored(request(backup, false), row);
     }
 
     private boolean isRestoring(Restorable from, VolumeRow row, boolean instant) {
-        return BackupRestore.isRestoring(request(from, instant), row)
+        return BackupRestore.isRestoring(request(from.backup(), instant), row)
                 || (instant && InstantRestore.isPending(from.backup(), row));
     }
 
@@ -229,19 +251,15 @@ public final class StoreRestore {
     }
 
     /** Returns the id that all attempts to restore this backup here have in common. */
-    private UUID request(Restorable from, boolean instant) {
-        String backup =
+    private UUID request(Backup backup, boolean instant) {
+        String text =
                 String.join(
                         " ",
-                        from.backup().fullName(),
-                        Backups.version(from.backup()),
+                        backup.fullName(),
+                        Backups.version(backup),
                         instant ? "instant" : "copy");
-        return UUID.fromString(requestPrefix() + Sha256.ofText(backup).substring(0, 12));
-    }
-
-    /** Returns the start of the ids of all requests of this command in this cluster. */
-    private String requestPrefix() {
-        return before.id().toString().substring(0, 24);
+        return UUID.fromString(
+                before.id().toString().substring(0, 24) + Sha256.ofText(text).substring(0, 12));
     }
 
     public RestorePlanReport plan() {
@@ -292,6 +310,10 @@ public final class StoreRestore {
             return Optional.of(
                     "this cluster already has %s: delete or rename these volumes, or add --exclude"
                             .formatted(Count.names(all, "volume")));
+        }
+        if (pending.isEmpty() && existing.isEmpty() && failed.isEmpty()) {
+            return Optional.of(
+                    "the plan leaves every volume out: if they were deleted by mistake, add --at with an earlier time");
         }
         if (options.masterKey.isEmpty()
                 && pending.stream().anyMatch(each -> each.from.backup().encrypted())) {
@@ -360,7 +382,7 @@ public final class StoreRestore {
                 cluster.findVolume(name)
                         .map(row -> isRestoring(each.from, row, true))
                         .orElse(options.instant);
-        UUID request = request(each.from, instant);
+        UUID request = request(each.from.backup(), instant);
         restore.describeAs(saved.withSchedules(configuration.leftToVolume(saved)));
         if (instant) {
             restore.instantly(name, Optional.of(request), 0, wanted);
@@ -383,13 +405,20 @@ public final class StoreRestore {
     private void finish() {
 
         Map<Long, VolumeRow> scheduled = new HashMap<>();
+        Set<Long> outstanding =
+                plan.volumes().stream()
+                        .filter(volume -> failed.containsKey(volume.name()))
+                        .map(RestorePlan.Volume::id)
+                        .collect(Collectors.toCollection(HashSet::new));
         complete.forEach((volume, row) -> {
-            if (isOwn() && existing.contains(volume.name())) {
+            if (isOwn() && existing.contains(volume.name()) && !isRestoredAsPlanned(volume, row)) {
                 return;
             }
             if (options.trial
                     || attempt("the backups of " + volume.name(), () -> takeOver(volume, row))) {
                 scheduled.put(volume.id(), row);
+            } else {
+                outstanding.add(volume.id());
             }
         });
         if (scheduled.isEmpty()) {
@@ -397,7 +426,9 @@ public final class StoreRestore {
         }
         attempt(
                 "the configuration",
-                () -> configuration.apply(scheduled, backups.takeovers(), this::attempt));
+                () ->
+                        configuration.apply(
+                                scheduled, outstanding, backups.takeovers(), this::attempt));
         if (!options.trial) {
             attempt("the cluster's record", this::succeed);
         }
@@ -410,26 +441,44 @@ public final class StoreRestore {
                 .filter(disk ->
                         isNew || !backups.takeovers().hasTakenOver(own, disk, plan.cluster()))
                 .ifPresent(disk -> {
-                    long contentMillis =
-                            volume.choice() instanceof Restorable from && isRestoredFrom(from, row)
-                                    ? from.backup().atMillis()
-                                    : 0;
+                    Optional<Backup> content =
+                            planned(volume).filter(backup -> isRestoredFrom(backup, row));
                     backups.takeovers()
                             .takeOver(
                                     own,
                                     row.id(),
                                     plan.cluster(),
+                                    content.filter(backup ->
+                                                    backup.cluster().equals(plan.cluster()))
+                                            .map(Backup::volumeId)
+                                            .orElse(volume.id()),
                                     disk,
-                                    contentMillis,
+                                    content.map(Backup::atMillis).orElse(0L),
                                     before.atMillis());
                 });
     }
 
     private void succeed() {
         var _ = ClusterState.read(cluster).saveTo(backups, store);
-        if (failed.isEmpty() && options.scope.isWhole() && !isOwn() && !plan.cluster().isEmpty()) {
-            backups.takeovers().succeed(before.id().toString(), plan.cluster(), before.atMillis());
+        if (failed.isEmpty()
+                && options.scope.isWhole()
+                && !hasReplicas
+                && !isOwn()
+                && !plan.cluster().isEmpty()) {
+            // The other cluster's clock may be ahead.
+            long atMillis =
+                    plan.volumes().stream()
+                            .flatMap(volume -> planned(volume).stream())
+                            .mapToLong(Backup::atMillis)
+                            .reduce(before.atMillis(), Math::max);
+            backups.takeovers().succeed(before.id().toString(), plan.cluster(), atMillis);
         }
+    }
+
+    private static Optional<Backup> planned(RestorePlan.Volume volume) {
+        return volume.choice() instanceof Restorable from
+                ? Optional.of(from.backup())
+                : Optional.empty();
     }
 
     /** Runs a step, records its failure, and returns whether it has succeeded. */

@@ -50,7 +50,9 @@ public record StoreRestoreReport(
                             .toList();
             throw new StorageException(
                     ErrorCode.CONFLICT,
-                    "not restored: " + Count.names(all, "volume") + "; " + refusal);
+                    all.isEmpty()
+                            ? refusal
+                            : "not restored: " + Count.names(all, "volume") + "; " + refusal);
         }
         if (!failed.isEmpty()) {
             throw new StorageException(

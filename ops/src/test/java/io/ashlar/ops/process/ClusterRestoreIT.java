@@ -20,6 +20,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -38,12 +39,16 @@ class ClusterRestoreIT {
     @TempDir Path scratch;
 
     private static LocalCluster start(String name, int servers) {
+        return start(name, servers, 2L << 30);
+    }
+
+    private static LocalCluster start(String name, int servers, long deviceBytes) {
         return LocalCluster.start(
                 name,
                 "--servers=" + servers,
                 "--peers=1",
                 "--runners=1",
-                "--device-bytes=" + (2L << 30));
+                "--device-bytes=" + deviceBytes);
     }
 
     private static String run(LocalCluster cluster, String line) {
@@ -273,6 +278,73 @@ class ClusterRestoreIT {
             assertTrue(load.running(), load::output);
         }
         return transactions;
+    }
+
+    @Test
+    @Tag("full")
+    void aRepetitionCompletesARestoreButNeverPassesForAnotherOne() throws IOException {
+        Path second = Files.createDirectory(scratch.resolve("second"));
+        String early;
+        String late;
+        String lost;
+        try (LocalCluster old = start("restore-repeat-lost", 1)) {
+            lost = " --cluster " + old.metadata().clusterId();
+            addStore(old);
+            List.of("data", "log").forEach(name -> create(old, name, 1));
+            run(old, "backup schedule data,log --every 1d --keep 9 --store main");
+            backUp(old, "data");
+            early = " --at " + Instant.ofEpochMilli(backups("data").getLast().atMillis());
+            run(old, "backup schedule data --every 1d --store " + second);
+            write(old, "data", 2);
+            backUp(old, "data");
+            late = " --at " + Instant.now();
+            create(old, "spare", 3);
+            run(old, "backup create spare --store " + second);
+            List.of("data", "log").forEach(name -> run(old, "volume delete " + name + " --force"));
+            awaitRecord(old, record -> record.volumes().size() == 1);
+        }
+        try (LocalCluster next = start("restore-repeat-new", 1)) {
+            run(next, "store add --kit " + kit());
+            assertContains(next.ashlarFails("backup", "restore-all"), "add --at");
+
+            run(next, "backup restore-all --exclude log" + late);
+            assertContent(next, "data", 2);
+            assertContains(run(next, "backup schedules"), "data ");
+            assertContains(
+                    next.ashlarFails(("backup restore-all" + lost + early).split(" ")),
+                    "'data' (it was restored from another backup)");
+
+            run(next, "backup restore-all --store " + second + late);
+            assertContains(run(next, "backup schedules"), second.toString());
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aThinVolumeOfTerabytesIsRestoredWhileOneOfThreeServersIsDown() throws IOException {
+        long end = (4L << 40) - SIZE;
+        try (LocalCluster old = start("restore-thin-lost", 3, 512L << 30)) {
+            addStore(old);
+            old.createVolume("data", "4TiB");
+            old.createVolume("log", "4MiB");
+            write(old, "log", 1);
+            try (BulkClient client = old.attach("server-1", "data")) {
+                client.write(end, data(2), 0, SIZE);
+                client.flush();
+            }
+            run(old, "backup schedule data,log --every 1d --keep 1");
+            backUp(old, "data");
+        }
+        try (LocalCluster next = start("restore-thin-new", 3, 512L << 30)) {
+            next.kill("server-3");
+            run(next, "store add --kit " + kit());
+            run(next, "backup restore-all");
+            assertContent(next, "log", 1);
+            try (BulkClient client = next.attach("server-2", "data")) {
+                assertArrayEquals(data(2), client.read(end, SIZE));
+            }
+            checkTakeover(next);
+        }
     }
 
     @Test

@@ -33,10 +33,14 @@ record Chain(List<Root> roots, Set<Root> continued) {
                         : made.disk()
                                 .flatMap(disk -> takeovers.find(made.backup().cluster(), disk));
 
+        if (takeover.isEmpty()) {
+            return new Chain(own, Set.of());
+        }
+        boolean isSuccessor = takeover.get().volumeId() == made.backup().volumeId();
         List<List<Root>> parts = new ArrayList<>();
         Set<Root> continued = new HashSet<>();
         for (List<Root> roots : others) {
-            Optional<Takeover.Predecessor> predecessor = takeover.flatMap(found -> found.of(roots));
+            Optional<Takeover.Predecessor> predecessor = takeover.get().of(roots);
             if (predecessor.isEmpty()) {
                 continue;
             }
@@ -47,12 +51,11 @@ record Chain(List<Root> roots, Set<Root> continued) {
                 continue;
             }
             parts.add(roots);
-            if (predecessor.get().isContinued(roots.getLast())) {
+            if (isSuccessor && predecessor.get().isContinued(roots.getLast())) {
                 continued.add(roots.getLast());
             }
         }
-        parts.add(own);
-        return new Chain(Root.merge(parts), continued);
+        return new Chain(takeover.get().join(made.backup().cluster(), parts, own), continued);
     }
 
     /** Returns the chains of a cluster's volumes. No backup is in two of them. */

@@ -35,6 +35,11 @@ public record RestorePlan(
             return volume.startsWith(prefix) && !excluded.contains(volume);
         }
 
+        /** The latest time of a backup, in ms since 1970. Users see times in whole seconds. */
+        public long untilMillis() {
+            return at.map(time -> time.getEpochSecond() * 1000 + 999).orElse(Long.MAX_VALUE);
+        }
+
         /** Whether it leaves out no volume. */
         public boolean isWhole() {
             return prefix.isEmpty() && excluded.isEmpty();

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -66,9 +67,7 @@ final class RestorePlanner {
         this.scope = scope;
         this.own = own;
         this.takeovers = new Takeovers(objects);
-        // Users see times in whole seconds.
-        this.untilMillis =
-                scope.at().map(time -> time.getEpochSecond() * 1000 + 999).orElse(Long.MAX_VALUE);
+        this.untilMillis = scope.untilMillis();
         stores.forEach(this::read);
         List<Takeovers.Succession> successions = takeovers.successions();
         this.cluster =
@@ -123,16 +122,21 @@ final class RestorePlanner {
         List<RestorePlan.Volume> volumes = new ArrayList<>();
         Map<String, List<Candidate>> byName = new TreeMap<>();
         List<Candidate> candidates = candidates(byDisk);
-        Set<String> live =
-                candidates.stream()
-                        .filter(each -> !isDeleted(each))
-                        .map(Candidate::name)
-                        .collect(Collectors.toSet());
+        Set<String> saved = names(candidates, each -> !isDeleted(each) && !each.history.isEmpty());
+        // A cluster gets its own deleted volumes back. A namesake without backups may be the result
+        // of an interrupted attempt at that.
+        Set<String> revived =
+                names(
+                        candidates,
+                        each ->
+                                cluster.equals(own)
+                                        && isDeleted(each)
+                                        && !saved.contains(each.name));
         for (Candidate each : candidates) {
-            if (isDeleted(each) && (!cluster.equals(own) || live.contains(each.name))) {
-                volumes.add(each.with(new LeftOut("it was deleted")));
-            } else {
+            if (isDeleted(each) == revived.contains(each.name)) {
                 byName.computeIfAbsent(each.name, _ -> new ArrayList<>()).add(each);
+            } else if (isDeleted(each)) {
+                volumes.add(each.with(new LeftOut("it was deleted")));
             }
         }
 
@@ -155,6 +159,10 @@ final class RestorePlanner {
         return new RestorePlan(cluster, record, List.copyOf(volumes), List.copyOf(warnings));
     }
 
+    private static Set<String> names(List<Candidate> candidates, Predicate<Candidate> wanted) {
+        return candidates.stream().filter(wanted).map(Candidate::name).collect(Collectors.toSet());
+    }
+
     /** Returns the volumes of the record, and the others that the cluster has backed up. */
     private List<Candidate> candidates(Map<DiskIdentity, List<List<Root>>> byDisk) {
         Map<Long, List<List<Root>>> byId = new LinkedHashMap<>();
@@ -167,14 +175,14 @@ final class RestorePlanner {
         List<Candidate> candidates = new ArrayList<>();
         for (ClusterRecord.Volume volume : recorded(ClusterRecord::volumes).toList()) {
             DiskIdentity disk = DiskIdentity.parse(volume.identity());
-            List<List<Root>> parts =
-                    new ArrayList<>(inherited(volume, disk, byDisk.getOrDefault(disk, List.of())));
+
             List<List<Root>> made = byId.getOrDefault(volume.id(), new ArrayList<>());
             List<List<Root>> matching =
                     made.stream().filter(roots -> isOf(volume, roots.getLast())).toList();
             made.removeAll(matching);
-            parts.addAll(matching);
-            List<Root> history = Root.merge(parts);
+            List<Root> history =
+                    withInherited(
+                            Root.merge(matching), volume, byDisk.getOrDefault(disk, List.of()));
             if (history.isEmpty() && record.orElseThrow().atMillis() > untilMillis) {
                 continue; // it may not have existed yet
             }
@@ -220,28 +228,24 @@ final class RestorePlanner {
         return Optional.of(last.backup().volume()).filter(_ -> last.disk().isEmpty());
     }
 
-    /** Returns the backups of predecessors that are earlier states of a volume. */
-    private List<List<Root>> inherited(
-            ClusterRecord.Volume volume, DiskIdentity disk, List<List<Root>> ofDisk) {
+    /** Adds the backups of predecessors that are earlier states of a volume. */
+    private List<Root> withInherited(
+            List<Root> made, ClusterRecord.Volume volume, List<List<Root>> ofDisk) {
         Root.Identity identity = new Root.Identity(cluster, volume.id());
         List<List<Root>> others =
                 ofDisk.stream()
                         .filter(roots -> !roots.getLast().identity().equals(identity))
                         .toList();
-        Optional<Takeover> takeover =
-                others.isEmpty()
-                        ? Optional.empty()
-                        : takeovers
-                                .find(cluster, disk)
-                                .filter(found -> found.volumeId() == volume.id());
-        return others.stream()
-                .flatMap(roots ->
-                        takeover
-                                .flatMap(found -> found.of(roots))
-                                .map(predecessor ->
-                                        roots.stream().filter(predecessor::isContinued).toList())
-                                .stream())
-                .toList();
+        if (others.isEmpty()) {
+            return made;
+        }
+        return takeovers
+                .find(cluster, DiskIdentity.parse(volume.identity()))
+                .filter(takeover -> takeover.volumeId() == volume.id())
+                .map(takeover ->
+                        takeover.join(
+                                cluster, others.stream().map(takeover::continued).toList(), made))
+                .orElse(made);
     }
 
     private <T> Stream<T> recorded(Function<ClusterRecord, List<T>> part) {

@@ -33,12 +33,14 @@ public final class Takeovers {
      * other had taken over.
      *
      * @param volume the cluster's own volume
-     * @param contentMillis the instant of the content that it began with; 0 if that is unknown
+     * @param fromVolume the id in the other cluster of the volume whose content it began with
+     * @param contentMillis the instant of that content; 0 if that is unknown
      */
     public void takeOver(
             String cluster,
             VolumeId volume,
             String from,
+            long fromVolume,
             DiskIdentity disk,
             long contentMillis,
             long nowMillis) {
@@ -46,16 +48,28 @@ public final class Takeovers {
                 new TreeMap<>(find(from, disk).map(Takeover::predecessors).orElse(Map.of()));
         all.replaceAll((_, earlier) ->
                 new Takeover.Predecessor(
-                        Math.min(contentMillis, earlier.contentMillis()), earlier.atMillis()));
-        all.put(from, new Takeover.Predecessor(contentMillis, Math.max(contentMillis, nowMillis)));
+                        earlier.volumeId(),
+                        Math.min(contentMillis, earlier.contentMillis()),
+                        earlier.atMillis()));
+        all.put(
+                from,
+                new Takeover.Predecessor(
+                        fromVolume, contentMillis, Math.max(contentMillis, nowMillis)));
         objects.write(takeover(cluster, disk), new Takeover(volume.value(), all));
     }
 
-    /** Whether a cluster has taken a volume over from another, directly or through others. */
-    public boolean hasTakenOver(String cluster, DiskIdentity disk, String from) {
+    /**
+     * If a cluster has taken a volume over from another, directly or through others, returns the
+     * last instant of the other's content that it has, or 0 if that is unknown.
+     */
+    public Optional<Long> contentMillis(String cluster, DiskIdentity disk, String from) {
         return find(cluster, disk)
-                .filter(found -> found.predecessors().containsKey(from))
-                .isPresent();
+                .map(found -> found.predecessors().get(from))
+                .map(Takeover.Predecessor::contentMillis);
+    }
+
+    public boolean hasTakenOver(String cluster, DiskIdentity disk, String from) {
+        return contentMillis(cluster, disk, from).isPresent();
     }
 
     Optional<Takeover> find(String cluster, DiskIdentity disk) {

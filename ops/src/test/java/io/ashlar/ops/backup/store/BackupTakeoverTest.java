@@ -5,16 +5,22 @@ import static io.ashlar.ops.cli.CommandRunner.assertContains;
 import static io.ashlar.ops.testing.Failures.failureMessage;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.BackupTask;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A restored cluster continues the backups of the lost one, and neither harms the other's. */
 class BackupTakeoverTest {
@@ -115,6 +121,35 @@ class BackupTakeoverTest {
     }
 
     @Test
+    void aReplacementFromAnOlderBackupKeepsTheLastBackupOfTheLostCluster() {
+        next.restore(next.plan(), false);
+        next.replace("db", earlier.getFirst());
+        next.backUpAndKeep("db", 1);
+        assertTrue(model.list().contains(earlier.getLast()));
+    }
+
+    @Test
+    void theLastBackupOfAVolumeThatTheLostClusterHadReplacedIsKept() {
+        old.replace("db", earlier.getFirst());
+        Backup continued = old.backUp("db").getFirst();
+        next.restore(next.plan(), false);
+        next.backUpAndKeep("db", 1);
+        next.backUpAndKeep("db", 1);
+        assertTrue(model.list().contains(earlier.getLast()));
+        assertFalse(model.list().contains(continued));
+    }
+
+    @Test
+    void aSuccessorsBackupIsTheLaterOneAlthoughItsClockIsBehind() {
+        model.store.advance(Duration.ofHours(2));
+        old.backUp("db");
+        model.store.advance(Duration.ofHours(-1));
+        next.restore(next.plan(), false);
+        Backup last = next.backUp("db").getFirst();
+        assertEquals(Map.of("db", last), chosen(third.plan(Optional.of(next), Optional.empty())));
+    }
+
+    @Test
     void aSuccessorMayUseTheNameOfAVolumeThatWasDeleted() {
         old.create("other");
         old.backUp("other");
@@ -127,6 +162,42 @@ class BackupTakeoverTest {
         third.restore(third.plan(), false);
 
         assertDoesNotThrow(() -> model.backups().requireOwnCluster(third.id, "other"));
+    }
+
+    /** A third cluster never gets wrong data meanwhile, and a repetition completes the takeover. */
+    @ParameterizedTest
+    @EnumSource(names = {"FAILS", "LOSES_REPLY", "KILLS"})
+    void aTakeoverSurvivesAFaultInEachRequest(FaultyStore.Kind kind) {
+        int request = 0;
+        while (new BackupTakeoverTest().takeOverDespite(new FaultyStore.Fault(request, kind))) {
+            request++;
+        }
+        assertTrue(request >= 7, request + " requests");
+    }
+
+    /** Returns false if the takeover has fewer requests. */
+    private boolean takeOverDespite(FaultyStore.Fault fault) {
+        RestorePlan plan = next.plan();
+        next.restore(plan, true);
+        FaultyStore store = new FaultyStore(model.store, fault, _ -> {});
+        try {
+            next.takeOver(plan, model.backups(store));
+            assertTrue(store.requests() <= fault.request(), () -> fault + " went unnoticed");
+            return false;
+        } catch (StorageException e) {
+            assertEquals(ErrorCode.UNAVAILABLE, e.code());
+        }
+        assertEquals(
+                Map.of("db", earlier.getLast()),
+                chosen(third.plan(Optional.of(old), Optional.empty())));
+
+        if (next.plan().cluster().equals(old.id.toString())) {
+            next.takeOver(next.plan(), model.backups());
+        }
+        assertEquals(next.id.toString(), third.plan().cluster(), fault::toString);
+        assertEquals(names(earlier), next.backUpAndKeep("db", 1), fault::toString);
+        next.checked(model.list().getFirst());
+        return true;
     }
 
     @Test

@@ -119,6 +119,15 @@ class ClusterRecordsTest {
     }
 
     @Test
+    void aHalfRestoredVolumeDoesNotHideTheOneThatItsClusterHasDeleted() {
+        old.create("db");
+        Backup last = old.backUp("db").getFirst();
+        old.replace("db", last);
+        old.saveRecord();
+        assertEquals(Map.of("db", last), chosen(old.plan()));
+    }
+
+    @Test
     void aVolumeThatHasLeftItsGroupKeepsItsLastBackup() {
         old.create("data", "index", "log");
         Backup last = old.backUp("data").get(1);

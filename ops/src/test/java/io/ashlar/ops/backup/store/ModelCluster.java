@@ -138,9 +138,12 @@ final class ModelCluster {
     }
 
     void saveRecord() {
+        saveRecord(model.backups());
+    }
+
+    private void saveRecord(Backups backups) {
         assertTrue(
-                model.backups()
-                        .records(id.toString())
+                backups.records(id.toString())
                         .save(new ClusterRecords.Version(tick().toEpochMilli(), STORE, record())));
     }
 
@@ -171,7 +174,10 @@ final class ModelCluster {
         for (String each : group.subList(0, Math.min(saved, group.size()))) {
             Disk disk = volume(each);
             ModelVolume.Snapshot snapshot = disk.data.snapshot(time, group.size());
-            String adopted = disk.identity.cluster().equals(id) ? "" : disk.identity.toString();
+            String adopted =
+                    disk.identity.equals(new DiskIdentity(id, new VolumeId(disk.id)))
+                            ? ""
+                            : disk.identity.toString();
             snapshot.settings =
                     Optional.of(new SavedVolume(0, Map.of(), adopted, false, List.of(schedule)));
             made.add(model.backups().create(snapshot, Backups.nameAt(time), false, _ -> {}));
@@ -224,8 +230,8 @@ final class ModelCluster {
 
     /** Restores the volumes of a plan, and checks their data. */
     void restore(RestorePlan plan, boolean trial) {
-        long now = tick().toEpochMilli();
-        Takeovers takeovers = model.backups().takeovers();
+        tick();
+
         Map<Long, Long> newIds = new HashMap<>();
         for (RestorePlan.Volume volume : plan.volumes()) {
             if (volume.choice() instanceof RestorePlan.Restorable(Backup backup, _, _)) {
@@ -236,15 +242,6 @@ final class ModelCluster {
                         volume.name(),
                         new Disk(nextId, identity, ModelVolume.restored(id, nextId, source)));
                 nextId++;
-                if (!trial) {
-                    takeovers.takeOver(
-                            id.toString(),
-                            new VolumeId(nextId - 1),
-                            plan.cluster(),
-                            identity,
-                            backup.atMillis(),
-                            now);
-                }
             }
         }
         for (ClusterRecord.Schedule schedule : plan.record().orElseThrow().content().schedules()) {
@@ -256,9 +253,38 @@ final class ModelCluster {
         }
         schedules.removeIf(List::isEmpty);
         if (!trial) {
-            saveRecord();
-            takeovers.succeed(id.toString(), plan.cluster(), now);
+            takeOver(plan, model.backups());
         }
+    }
+
+    /** Makes the changes in the store with which a restore ends. */
+    void takeOver(RestorePlan plan, Backups backups) {
+        long now = model.store.instant().toEpochMilli();
+        chosen(plan)
+                .forEach((name, backup) ->
+                        backups.takeovers()
+                                .takeOver(
+                                        id.toString(),
+                                        new VolumeId(volume(name).id),
+                                        plan.cluster(),
+                                        backup.cluster().equals(plan.cluster())
+                                                ? backup.volumeId()
+                                                : planned(plan, name),
+                                        volume(name).identity,
+                                        backup.atMillis(),
+                                        now));
+        saveRecord(backups);
+        backups.takeovers().succeed(id.toString(), plan.cluster(), now);
+    }
+
+    private static long planned(RestorePlan plan, String name) {
+        return plan.volumes().stream()
+                .filter(volume ->
+                        volume.name().equals(name)
+                                && volume.choice() instanceof RestorePlan.Restorable)
+                .findAny()
+                .orElseThrow()
+                .id();
     }
 
     ModelVolume.Snapshot source(String backup) {
