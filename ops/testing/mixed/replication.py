@@ -1,7 +1,6 @@
 """Steps in which the cluster suffers a fault as a primary, and again as a replica."""
 
 import contextlib
-import itertools
 import threading
 from collections.abc import Callable, Iterator
 
@@ -11,11 +10,9 @@ from .content import MIB, SECTOR
 from .deck import fork
 from .errors import Violation
 from .load import Step, step
-from .second_site import SecondSite
+from .second_site import TAGS, SecondSite
 from .task import Task
 from .volume import Volume
-
-_TAGS = itertools.count(1 << 30)  # above those of the clients
 
 
 @step
@@ -41,7 +38,7 @@ def fail_back_after_power_cut(s: Step) -> None:
             s.world.cluster.cut_power(SERVERS)
             client.detach()
         site.replication("promote", "--force", "--accept-loss")
-        site.write(volume.name, image, range(5 * MIB // SECTOR, 6 * MIB // SECTOR), next(_TAGS))
+        site.write(volume.name, image, range(5 * MIB // SECTOR, 6 * MIB // SECTOR), next(TAGS))
         s.world.cluster.heal()
         task.command("replication", "rejoin", site.name)
         s.world.threads.require(
@@ -81,7 +78,7 @@ def _replicate(s: Step, fault: Callable[[Step], None], encrypted: bool) -> None:
         def write(keep_going: Callable[[], bool]) -> None:
             while keep_going():
                 sectors = range(rng.randrange(len(image.tags)), len(image.tags))[:300]
-                site.write("renamed", image, sectors, next(_TAGS))
+                site.write("renamed", image, sectors, next(TAGS))
                 s.world.threads.sleep(1)
         with _in_background(s, write):
             fault(s)

@@ -1,6 +1,7 @@
-"""A second cluster of one server, without faults, that replicates with the cluster under test."""
+"""A second cluster of one server, without faults, beside the cluster under test."""
 
 import contextlib
+import itertools
 import subprocess
 from collections.abc import Iterator, Sequence
 
@@ -12,6 +13,7 @@ from .errors import Unavailable
 from .image import Image
 from .task import Task
 
+TAGS = itertools.count(1 << 30)  # above those of the clients
 _API, _MAIN_API = API_PORT + 1, API_PORT + 2
 
 
@@ -25,24 +27,31 @@ class SecondSite:
         self.commands = Commands(self._site, world.journal, world.threads)
 
     @contextlib.contextmanager
-    def running(self) -> Iterator[None]:
-        """Also runs an API instance and a runner for the cluster under test."""
-        world, site = self._task.world, self._site
-        cluster, keys = world.cluster, world.cluster.key_files
+    def running_alone(self) -> Iterator[contextlib.ExitStack]:
+        cluster, site = self._task.world.cluster, self._site
         self._home.mkdir()
         site.create_authority(AGENT_PORT + 1)
         peer, server = local_arguments(self._home, 1024 * MIB)
         daemons: list[Sequence[object]] = [
-            peer, [*server, *site.server_options(), "--master-key", keys[1]],
-            site.api_arguments(_API), ["runner"]]
+            peer, [*server, *site.server_options(), "--master-key", cluster.key_files[1]],
+            ["runner"]]
         with contextlib.ExitStack() as stack:
             for words in daemons:
                 stack.push(cluster.spawn("site", *words, site=site))
-            stack.push(cluster.spawn("site", *cluster.site.api_arguments(_MAIN_API)))
-            stack.push(cluster.spawn("site", "runner", "--name", self.name))
             if self._credentials.tls:
                 stack.push(cluster.spawn("site", "agent", site=site))
                 cluster.enrol_host(site, self._credentials.tls)
+            yield stack
+
+    @contextlib.contextmanager
+    def running(self) -> Iterator[None]:
+        """Connects the clusters. Also runs an API instance and a runner for the one under test."""
+        world, site = self._task.world, self._site
+        cluster, keys = world.cluster, world.cluster.key_files
+        with self.running_alone() as stack:
+            stack.push(cluster.spawn("site", *site.api_arguments(_API), site=site))
+            stack.push(cluster.spawn("site", *cluster.site.api_arguments(_MAIN_API)))
+            stack.push(cluster.spawn("site", "runner", "--name", self.name))
             for issuer, user, api, key in ((world.commands, self.commands, _MAIN_API, keys[1]),
                                            (self.commands, world.commands, _API, keys[0])):
                 token = self._home / f"{api}.token"
