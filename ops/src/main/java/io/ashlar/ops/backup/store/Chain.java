@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
  * predecessors that it has taken over.
  *
  * @param roots the oldest first
- * @param continued the last backup of each predecessor whose content the volume continues. Any
- *     other last backup has data that no later one has
+ * @param continued the backups of predecessors whose content the volume continues. The last backup
+ *     of any other timeline has data that no later one has
  */
 record Chain(List<Root> roots, Set<Root> continued) {
 
@@ -51,8 +51,12 @@ record Chain(List<Root> roots, Set<Root> continued) {
                 continue;
             }
             parts.add(roots);
-            if (isSuccessor && predecessor.get().isContinued(roots.getLast())) {
-                continued.add(roots.getLast());
+            List<Root> states = takeover.get().continued(roots);
+            if (isSuccessor && !states.isEmpty()) {
+                int timeline = states.getLast().extension().timeline();
+                states.stream()
+                        .filter(root -> root.extension().timeline() == timeline)
+                        .forEach(continued::add);
             }
         }
         return new Chain(takeover.get().join(made.backup().cluster(), parts, own), continued);

@@ -99,6 +99,14 @@ class BackupTakeoverTest {
     }
 
     @Test
+    void aLaterManualBackupDoesNotKeepTheRestoredOneFromExpiring() {
+        old.backUpManually("db");
+        Instant then = Instant.ofEpochMilli(earlier.getLast().atMillis());
+        next.restore(next.plan(Optional.empty(), Optional.of(then)), false);
+        assertEquals(names(earlier), next.backUpAndKeep("db", 1));
+    }
+
+    @Test
     void thatBackupAlsoSurvivesTheNextTakeover() {
         Instant then = Instant.ofEpochMilli(earlier.getFirst().atMillis());
         next.restore(next.plan(Optional.empty(), Optional.of(then)), false);

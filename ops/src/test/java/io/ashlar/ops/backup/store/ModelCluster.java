@@ -188,6 +188,12 @@ final class ModelCluster {
         return made;
     }
 
+    Backup backUpManually(String name) {
+        ModelVolume.Snapshot snapshot = volume(name).data.snapshot(tick(), 1);
+        snapshot.schedule = Optional.empty();
+        return model.backups().create(snapshot, "manual", false, _ -> {});
+    }
+
     /** Runs a volume's schedule with a retention, and returns the deleted backups. */
     List<String> backUpAndKeep(String name, int keep) {
         return prune(backUp(name), keep);
