@@ -25,7 +25,7 @@ public record CheckReport(
     public String text() {
         String found =
                 findings.stream().map(finding -> finding + "\n").collect(Collectors.joining());
-        return "%sThe mapping tables of %d volumes are consistent. %d of %d devices compared, %d mirrors: %s."
+        return "%sThe mapping tables of %s volumes are consistent. %s of %s devices compared, %s mirrors: %s."
                 .formatted(
                         found,
                         volumes,
@@ -34,6 +34,6 @@ public record CheckReport(
                         mirrorsCompared,
                         findings.isEmpty()
                                 ? "no mismatches"
-                                : "%d findings".formatted(findings.size()));
+                                : "%s findings".formatted(findings.size()));
     }
 }
