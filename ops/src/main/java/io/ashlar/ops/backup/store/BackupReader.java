@@ -24,13 +24,13 @@ record BackupReader(VolumeStore store) {
             Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d-\\d\\d-\\d\\dZ");
 
     /** The backup with this name, or the newest. */
-    Backup find(Optional<String> name, Optional<ClusterId> own) {
+    Backup find(Optional<String> name, Optional<ClusterId> own, Takeovers takeovers) {
         Roots roots = Roots.read(store);
         if (name.map(wanted -> !roots.contains(wanted)).orElse(roots.listed().isEmpty())) {
             store.suggestRewind();
         }
         return name.map(wanted -> named(roots, VolumeStore.checked(wanted)))
-                .orElseGet(() -> history(roots, own).getLast().backup());
+                .orElseGet(() -> history(roots, own, takeovers).getLast().backup());
     }
 
     private Backup named(Roots roots, String name) {
@@ -51,14 +51,20 @@ record BackupReader(VolumeStore store) {
      *
      * @throws StorageException if that is ambiguous, or if a damaged backup may be the newest
      */
-    private List<Root> history(Roots roots, Optional<ClusterId> own) {
+    private List<Root> history(Roots roots, Optional<ClusterId> own, Takeovers takeovers) {
         if (roots.readable().isEmpty()) {
             throw roots.unreadable().isEmpty()
                     ? Roots.noBackup(store.volume())
                     : new StorageException(
                             ErrorCode.CORRUPT, roots.unreadable().getLast().description());
         }
-        List<Root> history = roots.ofOneVolume(own);
+        Root newest = roots.readable().getLast();
+        // Without a cluster, only a takeover shows that the newest volume is no trial.
+        boolean succeedsAll =
+                own.isEmpty()
+                        && Chain.of(store, takeovers, roots, newest).roots().size()
+                                == roots.readable().size();
+        List<Root> history = succeedsAll ? roots.of(newest.identity()) : roots.ofOneVolume(own);
         requireNoneLater(roots.unreadable(), history.getLast().backup(), store::warn);
         return history;
     }

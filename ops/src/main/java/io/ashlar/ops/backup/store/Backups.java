@@ -323,7 +323,7 @@ public final class Backups implements AutoCloseable {
      *     volumes may be meant
      */
     public Backup find(String volume, Optional<String> name, Optional<ClusterId> own) {
-        return new BackupReader(store(volume)).find(name, own);
+        return new BackupReader(store(volume)).find(name, own, takeovers());
     }
 
     /**

@@ -209,6 +209,22 @@ class BackupTakeoverTest {
     }
 
     @Test
+    void withoutAClusterTheNameMeansTheSuccessorButNoTrial() {
+        RestorePlan plan = next.plan();
+        next.restore(plan, true);
+        Backup last = next.backUp("db").getFirst();
+        assertContains(
+                failureMessage(() -> model.backups().find("db", Optional.empty())),
+                "several volumes");
+        next.takeOver(plan, model.backups());
+        assertEquals(last, model.backups().find("db", Optional.empty()));
+        old.backUp("db");
+        assertContains(
+                failureMessage(() -> model.backups().find("db", Optional.empty())),
+                "several volumes");
+    }
+
+    @Test
     void aTrialTakesNothingOver() {
         next.restore(next.plan(), true);
 
