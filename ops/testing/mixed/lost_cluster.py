@@ -18,7 +18,7 @@ VOLUME_BYTES = 4 * MIB
 @step
 def restore_lost_cluster(s: Step) -> None:
     task, world = s.task(), s.world
-    store = task.name("store")  # also the prefix of the volumes
+    store = task.name("v")  # also the prefix of the volumes, which the API's token restricts
     path = world.scratch / store
     path.mkdir()
     images = _lose_cluster(task, store)
