@@ -44,7 +44,7 @@ public record BackupChecks(MetadataClient metadata, BackupStoreAccess store, Bac
         Backups.Listing listing = backups.listing(volume);
         List<BackupCheckReport.Checked> checked =
                 verify(listing, name -> one.isEmpty() || one.get().snapshot().equals(name));
-        record(volume, checked, startNanos);
+        record(volume, one.isEmpty(), checked, startNanos);
         if (checked.isEmpty()) {
             throw nothingToVerify(target);
         }
@@ -100,7 +100,7 @@ public record BackupChecks(MetadataClient metadata, BackupStoreAccess store, Bac
                 verify(
                         backups.listing(Optional.of(volume)),
                         name -> damaged.contains(name) || name.equals(created));
-        record(Optional.of(volume), after, System.nanoTime());
+        record(Optional.of(volume), /* readAll= */ true, after, System.nanoTime());
         return new BackupRepairReport(
                 volume,
                 Optional.of(created),
@@ -108,9 +108,16 @@ public record BackupChecks(MetadataClient metadata, BackupStoreAccess store, Bac
                 after.stream().filter(backup -> !backup.damage().isEmpty()).toList());
     }
 
-    /** Updates the cluster's record of one volume, or of the whole store. */
+    /**
+     * Updates the cluster's record of one volume, or of the whole store.
+     *
+     * @param readAll false if only one backup was read
+     */
     private void record(
-            Optional<String> volume, List<BackupCheckReport.Checked> checked, long startNanos) {
+            Optional<String> volume,
+            boolean readAll,
+            List<BackupCheckReport.Checked> checked,
+            long startNanos) {
         if (StoreReference.time(store.keySource()).isPresent()) {
             return; // earlier versions say nothing about the current ones
         }
@@ -125,6 +132,7 @@ public record BackupChecks(MetadataClient metadata, BackupStoreAccess store, Bac
             String location = StoreLocation.of(store.location());
             VerificationRow before = rows.change(location, (row, _) -> row);
             before.damage().stream()
+                    .filter(known -> readAll || !known.isInaccessible())
                     .map(Damage::volume)
                     .filter(name -> volume.stream().allMatch(name::equals))
                     .forEach(name -> causes.putIfAbsent(name, Map.of()));

@@ -242,6 +242,8 @@ final class RestoredConfiguration {
                         .filter(selector ->
                                 isWanted(selector.settings()) && !affectsOthers(selector))
                         .toList();
+        Set<Long> planned =
+                plan.volumes().stream().map(RestorePlan.Volume::id).collect(Collectors.toSet());
         for (ClusterRecord.Schedule schedule : allSchedules()) {
 
             List<VolumeRow> volumes =
@@ -259,6 +261,11 @@ final class RestoredConfiguration {
                 warnings.accept(subject + " is not set until its other volumes are restored too");
             } else {
                 var _ = attempt.test(subject, () -> schedules.set(volumes, schedule.settings()));
+                if (!planned.containsAll(schedule.volumes())) {
+                    warnings.accept(
+                            subject
+                                    + " is set without its excluded volumes, and may prune their common instant: to get them at that instant, name it with 'ashlar backup restore VOLUME@NAME'");
+                }
             }
         }
 

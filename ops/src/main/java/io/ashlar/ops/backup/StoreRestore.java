@@ -4,6 +4,7 @@ import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.DiskIdentity;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -190,7 +191,8 @@ public final class StoreRestore {
      * takeover, the backup that it used may have been pruned.
      */
     private boolean isOfOtherPlan(RestorePlan.Volume volume, DiskIdentity disk, VolumeRow row) {
-        if (!(volume.choice() instanceof Restorable from)) {
+        if (!(volume.choice() instanceof Restorable from)
+                || !row.labels().getOrDefault(Labels.RESTORED_BY, "").startsWith(requestPrefix())) {
             return false;
         }
         long until = options.scope.untilMillis();
@@ -258,8 +260,12 @@ public final class StoreRestore {
                         backup.fullName(),
                         Backups.version(backup),
                         instant ? "instant" : "copy");
-        return UUID.fromString(
-                before.id().toString().substring(0, 24) + Sha256.ofText(text).substring(0, 12));
+        return UUID.fromString(requestPrefix() + Sha256.ofText(text).substring(0, 12));
+    }
+
+    /** Returns the start of the ids of all requests of this command in this cluster. */
+    private String requestPrefix() {
+        return before.id().toString().substring(0, 24);
     }
 
     public RestorePlanReport plan() {

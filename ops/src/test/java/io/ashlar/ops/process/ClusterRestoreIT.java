@@ -351,9 +351,11 @@ class ClusterRestoreIT {
     @Tag("full")
     void aPromotedReplicaContinuesTheBackups() throws IOException {
         try (Site standby = new Site(start("restore-standby", 1))) {
+            String primary;
             try (Site main = new Site(start("restore-main", 1))) {
                 standby.pullFrom(main, scratch.resolve("token"));
                 standby.trust(main);
+                primary = main.cluster().metadata().clusterId().toString();
                 addStore(main.cluster());
                 standby.run("store add --kit " + kit());
                 create(main.cluster(), "data", 1);
@@ -363,6 +365,8 @@ class ClusterRestoreIT {
                 long saved = backups("data").getLast().atMillis();
                 main.run("replication create shop data log --remote other --every 5s");
                 standby.await("a later point", row -> row.status().syncedMillis() > saved);
+                standby.run("replication set shop --every 1h");
+                main.run("backup create data");
             }
             standby.run("replication promote shop --force --accept-loss");
 
@@ -376,6 +380,9 @@ class ClusterRestoreIT {
                             .getFirst();
             assertTrue(first.sent() < SIZE / 10, first::toString);
             assertContains(standby.run("backup schedules"), "data,log");
+            assertContains(
+                    standby.run("backup restore-all --dry-run --cluster " + primary),
+                    "skipped data");
             standby.run("backup restore log --to copy");
             assertContent(standby.cluster(), "copy", 2);
         }

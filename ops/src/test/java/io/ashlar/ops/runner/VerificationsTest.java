@@ -274,7 +274,8 @@ class VerificationsTest extends CommandRunner {
         Files.delete(packs);
         Files.move(away, packs);
         runner.workAfter(Duration.ofMinutes(2));
-        assertEquals(found, problems(ProblemKind.BACKUP_DAMAGED), "nothing has read them yet");
+        succeeds("backup verify db@monday");
+        assertEquals(found, problems(ProblemKind.BACKUP_DAMAGED), "db@tuesday is still unread");
         succeeds(found.getFirst().replaceAll(".*'ashlar (backup verify [^']*)'.*", "$1"));
         assertContains(theProblem(ProblemKind.BACKUP_DAMAGED), "web@old");
     }

@@ -79,6 +79,17 @@ public record ClusterRecord(
         Tenant withoutSecret() {
             return Copy.of(Tenant.class, this).with(Tenant::hash, "").build();
         }
+
+        private Tenant ifAmong(List<Tenant> current) {
+            return current.stream()
+                    .filter(other -> other.hash.equals(hash) && other.name.equals(name))
+                    .findAny()
+                    .map(other ->
+                            Copy.of(Tenant.class, this)
+                                    .with(Tenant::expiresAtMillis, other.expiresAtMillis)
+                                    .build())
+                    .orElseGet(this::withoutSecret);
+        }
     }
 
     /**
@@ -121,13 +132,12 @@ public record ClusterRecord(
         return copy().with(ClusterRecord::receivers, List.copyOf(all)).build();
     }
 
-    /** Withholds the tokens that are not among these, because they may have been revoked. */
+    /**
+     * Withholds the tokens that are not among these, because they may have been revoked. The others
+     * get their current expiry.
+     */
     ClusterRecord withValid(List<Tenant> current) {
-        List<String> hashes = current.stream().map(Tenant::hash).toList();
-        return withTenants(
-                tenants.stream()
-                        .map(each -> hashes.contains(each.hash) ? each : each.withoutSecret())
-                        .toList());
+        return withTenants(tenants.stream().map(each -> each.ifAmong(current)).toList());
     }
 
     private ClusterRecord withTenants(List<Tenant> others) {

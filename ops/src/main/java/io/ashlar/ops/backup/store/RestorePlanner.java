@@ -122,9 +122,14 @@ final class RestorePlanner {
         List<RestorePlan.Volume> volumes = new ArrayList<>();
         Map<String, List<Candidate>> byName = new TreeMap<>();
         List<Candidate> candidates = candidates(byDisk);
-        Set<String> saved = names(candidates, each -> !isDeleted(each) && !each.history.isEmpty());
+        Set<String> saved =
+                names(
+                        candidates,
+                        each ->
+                                !isDeleted(each)
+                                        && (scope.at().isPresent() || !each.history.isEmpty()));
         // A cluster gets its own deleted volumes back. A namesake without backups may be the result
-        // of an interrupted attempt at that.
+        // of an interrupted attempt at that, unless the record is an earlier one.
         Set<String> revived =
                 names(
                         candidates,

@@ -44,12 +44,18 @@ public final class Takeovers {
             DiskIdentity disk,
             long contentMillis,
             long nowMillis) {
+        Optional<Takeover> before = find(from, disk);
+        // A volume that has replaced the successor in the other cluster continues nothing.
+        long inheritedMillis =
+                before.filter(found -> found.volumeId() == fromVolume).isPresent()
+                        ? contentMillis
+                        : 0;
         Map<String, Takeover.Predecessor> all =
-                new TreeMap<>(find(from, disk).map(Takeover::predecessors).orElse(Map.of()));
+                new TreeMap<>(before.map(Takeover::predecessors).orElse(Map.of()));
         all.replaceAll((_, earlier) ->
                 new Takeover.Predecessor(
                         earlier.volumeId(),
-                        Math.min(contentMillis, earlier.contentMillis()),
+                        Math.min(inheritedMillis, earlier.contentMillis()),
                         earlier.atMillis()));
         all.put(
                 from,

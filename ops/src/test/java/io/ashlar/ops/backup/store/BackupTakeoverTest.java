@@ -134,6 +134,10 @@ class BackupTakeoverTest {
         next.replace("db", earlier.getFirst());
         next.backUpAndKeep("db", 1);
         assertTrue(model.list().contains(earlier.getLast()));
+
+        third.restore(third.plan(), false);
+        third.backUpAndKeep("db", 1);
+        assertTrue(model.list().contains(earlier.getLast()));
     }
 
     @Test

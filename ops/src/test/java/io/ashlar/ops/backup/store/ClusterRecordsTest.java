@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.crypt.SealingKey;
 import io.ashlar.common.objects.ObjectStore;
+import io.ashlar.common.value.Copy;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.StorageQuota;
@@ -125,6 +126,33 @@ class ClusterRecordsTest {
         old.replace("db", last);
         old.saveRecord();
         assertEquals(Map.of("db", last), chosen(old.plan()));
+    }
+
+    @Test
+    void anEarlierTimeRevivesNoNamesakeThatWasAlreadyDeleted() {
+        old.create("db");
+        old.backUp("db");
+        old.delete("db");
+        old.create("db");
+        old.saveRecord();
+        assertEquals(Map.of(), chosen(old.plan(Optional.empty(), Optional.of(old.tick()))));
+    }
+
+    @Test
+    void anEarlierTimeRevivesNoTokenThatHasExpiredSince(@TempDir Path directory)
+            throws IOException {
+        encrypt(directory);
+        old.tenants = List.of(TENANT);
+        old.create("db");
+        old.backUp("db");
+        Instant before = old.tick();
+        old.tenants =
+                List.of(
+                        Copy.of(ClusterRecord.Tenant.class, TENANT)
+                                .with(ClusterRecord.Tenant::expiresAtMillis, 5L)
+                                .build());
+        old.saveRecord();
+        assertEquals(5, recordAt(before).tenants().getFirst().expiresAtMillis());
     }
 
     @Test
