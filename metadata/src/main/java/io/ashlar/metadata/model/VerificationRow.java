@@ -226,6 +226,13 @@ public record VerificationRow(
         return damage.stream().filter(one -> one.volume().equals(volume)).findAny();
     }
 
+    /**
+     * Whether a volume's backups were not accessible. Only reading all of them ends that problem.
+     */
+    public boolean hasUnreadBackups(String volume) {
+        return damageOf(volume).filter(Damage::isInaccessible).isPresent();
+    }
+
     /** Replaces what is known about the damage of a volume's backups. */
     public VerificationRow withDamage(String volume, Optional<Damage> found) {
         List<Damage> next = new ArrayList<>(damage);

@@ -132,10 +132,12 @@ public record BackupChecks(MetadataClient metadata, BackupStoreAccess store, Bac
             String location = StoreLocation.of(store.location());
             VerificationRow before = rows.change(location, (row, _) -> row);
             before.damage().stream()
-                    .filter(known -> readAll || !known.isInaccessible())
                     .map(Damage::volume)
                     .filter(name -> volume.stream().allMatch(name::equals))
                     .forEach(name -> causes.putIfAbsent(name, Map.of()));
+            if (!readAll) {
+                causes.keySet().removeIf(before::hasUnreadBackups);
+            }
             if (volume.isEmpty()) {
                 rows.change(location, (row, _) -> row.withMoreDamage(false));
             }

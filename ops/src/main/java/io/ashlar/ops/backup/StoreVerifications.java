@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.metadata.model.VerificationRow;
 import io.ashlar.ops.backup.store.Backups;
+import io.ashlar.ops.backup.store.StoreLocation;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.slf4j.Logger;
@@ -49,8 +50,9 @@ public record StoreVerifications(MetadataClient metadata) {
         Protection protection = backups.extendLocks(volumes);
         String warning = protection.leavesLocksUnextended() ? protection.description() : "";
         try {
-            if (!at(list(), location).lockWarning().equals(warning)) {
-                change(location, (row, _) -> row.withLockWarning(warning));
+            String key = StoreLocation.of(location);
+            if (!at(list(), key).lockWarning().equals(warning)) {
+                change(key, (row, _) -> row.withLockWarning(warning));
             }
         } catch (StorageException e) {
             // Only stores that the cluster uses have a row, and none has one during an upgrade.

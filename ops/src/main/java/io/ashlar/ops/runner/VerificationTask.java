@@ -189,9 +189,13 @@ final class VerificationTask extends Task<VerificationRow, String> {
         };
     }
 
+    /**
+     * Backups that were not accessible stay a problem until a pass reads them, or they are gone.
+     */
     private void recheckDamage() {
+        List<String> present = row.damage().isEmpty() ? List.of() : volumes();
         for (Damage known : row.damage()) {
-            if (hasChanged(known)) {
+            if (known.isInaccessible() ? !present.contains(known.volume()) : hasChanged(known)) {
                 recheck(known.volume());
             }
         }
@@ -210,11 +214,7 @@ final class VerificationTask extends Task<VerificationRow, String> {
         return row.damage().size() < VerificationRow.MAX_DAMAGED_VOLUMES;
     }
 
-    /** Backups that were not accessible are unread, so only reading them ends their problem. */
     private boolean hasChanged(Damage known) {
-        if (known.isInaccessible()) {
-            return !volumes().contains(known.volume());
-        }
         return !withStore(store -> ifAccessible(() -> store.scan(known.volume()).listing()))
                 .equals(Optional.of(known.listing()));
     }

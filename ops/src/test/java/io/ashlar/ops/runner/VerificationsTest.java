@@ -276,6 +276,13 @@ class VerificationsTest extends CommandRunner {
         runner.workAfter(Duration.ofMinutes(2));
         succeeds("backup verify db@monday");
         assertEquals(found, problems(ProblemKind.BACKUP_DAMAGED), "db@tuesday is still unread");
+        rot(store.resolve("db"));
+        fails("1 of 1 backups are damaged", "backup verify db@monday");
+        assertEquals(found, problems(ProblemKind.BACKUP_DAMAGED), "even after other damage");
+        succeeds("backup delete db@monday --yes");
+        runner.workAfter(Duration.ofMinutes(2));
+        assertEquals(found, problems(ProblemKind.BACKUP_DAMAGED), "and after that has ended");
+
         succeeds(found.getFirst().replaceAll(".*'ashlar (backup verify [^']*)'.*", "$1"));
         assertContains(theProblem(ProblemKind.BACKUP_DAMAGED), "web@old");
     }
@@ -292,7 +299,7 @@ class VerificationsTest extends CommandRunner {
 
     private void backUpWith(Protection protection) {
         try (Backups backups = SampleBackups.protectedBy(protection)) {
-            new StoreVerifications(cluster).extendLocks(backups, store.toString(), List.of("db"));
+            new StoreVerifications(cluster).extendLocks(backups, store + "/./", List.of("db"));
         }
     }
 
