@@ -245,7 +245,6 @@ final class RestoredConfiguration {
         Set<Long> planned =
                 plan.volumes().stream().map(RestorePlan.Volume::id).collect(Collectors.toSet());
         for (ClusterRecord.Schedule schedule : allSchedules()) {
-
             List<VolumeRow> volumes =
                     schedule.volumes().stream()
                             .flatMap(id -> Stream.ofNullable(restored.get(id)))

@@ -235,7 +235,7 @@ public final class StoreRestore {
     }
 
     private boolean isRestoredAsPlanned(RestorePlan.Volume volume, VolumeRow row) {
-        return volume.choice() instanceof Restorable from && isRestoredFrom(from.backup(), row);
+        return planned(volume).filter(backup -> isRestoredFrom(backup, row)).isPresent();
     }
 
     private boolean isRestoredFrom(Backup backup, VolumeRow row) {

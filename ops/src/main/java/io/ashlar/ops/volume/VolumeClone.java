@@ -100,8 +100,9 @@ public record VolumeClone(MetadataClient metadata, String source, String cloneNa
     }
 
     private void deleteSnapshots(Predicate<String> wanted) {
+        String stem = stem();
         for (SnapshotRow row : snapshots()) {
-            if (row.name().startsWith(stem())
+            if (row.name().startsWith(stem)
                     && wanted.test(row.name())
                     && metadata.submit(new Command.DeleteSnapshot(source, row.name()))
                             instanceof Answer.Rejected(ErrorCode code, String message)

@@ -2,8 +2,9 @@ package io.ashlar.ops.runner;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.time.Polling;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.BackupTask;
@@ -131,13 +132,12 @@ class ClusterRecorderTest {
         try (HangingFile _ = new HangingFile(key)) {
             for (String[] names : new String[][] {{"data", "a"}, {"a", "b"}}) {
                 cluster.accept(new Command.RenameVolume(names[0], names[1], false));
-                assertTimeoutPreemptively(
-                        HANG,
-                        () -> {
-                            while (recorder.poll().size() != 1 || !recorded().contains(names[1])) {
-                                Thread.onSpinWait();
-                            }
-                        });
+                assertTrue(
+                        Polling.until(
+                                HANG,
+                                () ->
+                                        recorder.poll().size() == 1
+                                                && recorded().contains(names[1])));
             }
         }
     }

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -122,22 +122,10 @@ final class RestorePlanner {
         List<RestorePlan.Volume> volumes = new ArrayList<>();
         Map<String, List<Candidate>> byName = new TreeMap<>();
         List<Candidate> candidates = candidates(byDisk);
-        Set<String> saved =
-                names(
-                        candidates,
-                        each ->
-                                !isDeleted(each)
-                                        && (scope.at().isPresent() || !each.history.isEmpty()));
-        // A cluster gets its own deleted volumes back. A namesake without backups may be the result
-        // of an interrupted attempt at that, unless the record is an earlier one.
-        Set<String> revived =
-                names(
-                        candidates,
-                        each ->
-                                cluster.equals(own)
-                                        && isDeleted(each)
-                                        && !saved.contains(each.name));
+        Set<String> revived = revived(candidates);
         for (Candidate each : candidates) {
+            // Under a revived name only the deleted volumes count, and under any other only the
+            // rest.
             if (isDeleted(each) == revived.contains(each.name)) {
                 byName.computeIfAbsent(each.name, _ -> new ArrayList<>()).add(each);
             } else if (isDeleted(each)) {
@@ -164,8 +152,25 @@ final class RestorePlanner {
         return new RestorePlan(cluster, record, List.copyOf(volumes), List.copyOf(warnings));
     }
 
-    private static Set<String> names(List<Candidate> candidates, Predicate<Candidate> wanted) {
-        return candidates.stream().filter(wanted).map(Candidate::name).collect(Collectors.toSet());
+    /**
+     * Returns the names under which a cluster gets its own deleted volumes back: those that no
+     * other volume has taken. A namesake without backups has not, because it may be the result of
+     * an interrupted attempt, unless the record is an earlier one.
+     */
+    private Set<String> revived(List<Candidate> candidates) {
+        if (!cluster.equals(own)) {
+            return Set.of();
+        }
+        Set<String> names =
+                candidates.stream()
+                        .filter(this::isDeleted)
+                        .map(Candidate::name)
+                        .collect(Collectors.toCollection(HashSet::new));
+        candidates.stream()
+                .filter(each ->
+                        !isDeleted(each) && (scope.at().isPresent() || !each.history.isEmpty()))
+                .map(Candidate::name)
+                .forEach(names::remove); return Set.copyOf(names);
     }
 
     /** Returns the volumes of the record, and the others that the cluster has backed up. */
@@ -180,7 +185,6 @@ final class RestorePlanner {
         List<Candidate> candidates = new ArrayList<>();
         for (ClusterRecord.Volume volume : recorded(ClusterRecord::volumes).toList()) {
             DiskIdentity disk = DiskIdentity.parse(volume.identity());
-
             List<List<Root>> made = byId.getOrDefault(volume.id(), new ArrayList<>());
             List<List<Root>> matching =
                     made.stream().filter(roots -> isOf(volume, roots.getLast())).toList();
