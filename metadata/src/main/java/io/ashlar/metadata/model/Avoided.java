@@ -23,8 +23,11 @@ public record Avoided(Set<ServerId> servers, Set<DeviceId> fullDevices) {
 
     /** Whether the mirrors on a device are avoided for any reason. */
     public boolean includes(DeviceRow device) {
-        return device.slow()
-                || servers.contains(device.server())
-                || fullDevices.contains(device.id());
+        return isSlow(device) || fullDevices.contains(device.id());
+    }
+
+    /** Whether a device answers late, by itself or because of its server. */
+    public boolean isSlow(DeviceRow device) {
+        return device.slow() || servers.contains(device.server());
     }
 }

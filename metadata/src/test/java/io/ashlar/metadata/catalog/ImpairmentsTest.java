@@ -4,6 +4,7 @@ import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ExtentId;
@@ -14,15 +15,18 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.health.ImpairmentDetector;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.MaintenanceRule;
 import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.Impairments.Cause;
+import io.ashlar.metadata.model.MaintenanceWindow.Check;
 import io.ashlar.metadata.model.ProbeReport;
 import io.ashlar.metadata.model.ProbeWindows;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -310,5 +314,19 @@ class ImpairmentsTest extends CatalogFixture {
                 before.notice(server(1)),
                 Agenda.of(tables, observe(), 1, Optional.of(before), Avoided.NONE)
                         .notice(server(1)));
+    }
+
+    @Test
+    void aMirrorThatIsKeptOutOnAnImpairedServerBlocksNoMaintenance() {
+        VolumeRow volume = addVolume("db", 1 << 30, 3).volume();
+        forceLease(volume.id(), 2);
+        removeMember(mirrorOnServer(volume.extents().getFirst(), 3));
+        Check check = Check.SPARE_COPY;
+        assertTrue(new MaintenanceRule(tables, observe(), server(1)).risk(check).isPresent());
+
+        impair(3, Cause.STARVED_PROCESSOR);
+
+        assertEquals(
+                Optional.empty(), new MaintenanceRule(tables, observe(), server(1)).risk(check));
     }
 }

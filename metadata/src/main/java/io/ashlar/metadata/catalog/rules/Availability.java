@@ -120,6 +120,11 @@ public final class Availability {
                 && !tables.servers().require(Views.serverOf(tables, mirror)).inMaintenance();
     }
 
+    /** Whether a mirror answers late, because of its device or its server. */
+    boolean isSlow(MirrorId mirror) {
+        return avoided.isSlow(Views.device(tables, mirror));
+    }
+
     private boolean isAvoided(MirrorId mirror) {
         return avoided.includes(Views.device(tables, mirror));
     }

@@ -203,9 +203,12 @@ public final class MaintenanceRule {
                 && isKeptOutForSlowness(extent, mirror);
     }
 
-    /** Whether a mirror is out of sync on purpose, because its device is slow. */
+    /**
+     * Whether a mirror is out of sync on purpose, because its device is slow or its server
+     * impaired.
+     */
     public boolean isKeptOutForSlowness(ExtentRow extent, MirrorId mirror) {
-        return Views.device(tables, mirror).slow() && availability.mayBeKeptOut(extent, mirror);
+        return availability.isSlow(mirror) && availability.mayBeKeptOut(extent, mirror);
     }
 
     private String describe(
