@@ -422,5 +422,6 @@ class EnrolmentTest {
         commands.ashlar("machine set h --volumes log");
 
         assertEquals(List.of("log"), HostKeyRule.volumes(cluster.tables(), host));
+        commands.fails("machine 'h' may use", "volume rename log secret");
     }
 }

@@ -6,6 +6,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Plan.Answered;
 import io.ashlar.metadata.catalog.plan.Plan.Proposed;
+import io.ashlar.metadata.catalog.rules.HostKeyRule;
 import io.ashlar.metadata.catalog.rules.IdentityRule;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -56,6 +57,7 @@ final class NamingPlans {
         }
         VolumePlans.checkName("volume", c.newName());
         OperationPlans.checkNoJob(tables, c.name(), leader.clockMillis());
+        HostKeyRule.checkMachines(tables, volume.id(), c.newName());
         if (!volume.answersTo(c.newName())) {
             VolumePlans.checkUnused(tables, c.newName());
         }

@@ -137,12 +137,27 @@ public final class HostKeyRule {
 
     /** Refuses a name that would take a published volume out of the prefix of its host's key. */
     static Optional<Answer.Rejected> ofName(TablesView tables, VolumeId volume, String name) {
-        return outsidePrefix(
-                tables,
-                name,
-                Stream.concat(
-                        tables.volumes().get(volume).map(VolumeRow::publications).stream(),
-                        Views.snapshots(tables, volume).stream().map(SnapshotRow::publications)));
+        return outsidePrefix(tables, name, publications(tables, volume));
+    }
+
+    /** Refuses a name that a machine to which the volume is published may not use. */
+    public static void checkMachines(TablesView tables, VolumeId volume, String name) {
+        publications(tables, volume)
+                .flatMap(each -> each.hosts().stream())
+                .map(Publication::node)
+                .filter(host ->
+                        MachineNqn.name(host)
+                                .flatMap(machine ->
+                                        MachineRule.list(tables)
+                                                .flatMap(list -> list.named(machine)))
+                                .isPresent())
+                .forEach(host -> checkMachine(tables, host, List.of(name)));
+    }
+
+    private static Stream<Publications> publications(TablesView tables, VolumeId volume) {
+        return Stream.concat(
+                tables.volumes().get(volume).map(VolumeRow::publications).stream(),
+                Views.snapshots(tables, volume).stream().map(SnapshotRow::publications));
     }
 
     private static Optional<Answer.Rejected> outsidePrefix(
