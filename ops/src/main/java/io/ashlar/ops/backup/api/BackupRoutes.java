@@ -28,6 +28,7 @@ import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.apiclient.relay.RelayMessages;
 import io.ashlar.ops.backup.BackupCheckReport;
 import io.ashlar.ops.backup.BackupChecks;
+import io.ashlar.ops.backup.BackupChoice;
 import io.ashlar.ops.backup.BackupCreation;
 import io.ashlar.ops.backup.BackupListReport;
 import io.ashlar.ops.backup.BackupLists;
@@ -265,7 +266,7 @@ public final class BackupRoutes {
         String volume = call.volume(wanted.volume());
         Optional<String> name = wanted.name().map(text -> Call.name("backup", text));
         Function<Backups, Backup> search =
-                backups -> backups.find(volume, name, Optional.of(call.cluster().clusterId()));
+                backups -> new BackupChoice(call.cluster(), backups).find(volume, name);
         return BackupLists.row(read(call, wanted.store(), search));
     }
 

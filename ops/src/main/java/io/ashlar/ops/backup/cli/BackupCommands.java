@@ -5,7 +5,6 @@ import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -13,6 +12,7 @@ import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.apiclient.relay.ApiJobs;
 import io.ashlar.ops.backup.BackupCheckReport;
 import io.ashlar.ops.backup.BackupChecks;
+import io.ashlar.ops.backup.BackupChoice;
 import io.ashlar.ops.backup.BackupCreation;
 import io.ashlar.ops.backup.BackupLists;
 import io.ashlar.ops.backup.BackupPruneReport;
@@ -100,12 +100,10 @@ public final class BackupCommands {
     }
 
     /** Finds {@code VOLUME@NAME}, or the newest backup of {@code VOLUME}. */
-    private static Backup find(Backups backups, String target, Optional<ClusterId> own) {
+    private static Backup find(String target, BiFunction<String, Optional<String>, Backup> search) {
         Optional<SnapshotName> name = SnapshotName.of(target);
-        return backups.find(
-                name.map(SnapshotName::volume).orElse(target),
-                name.map(SnapshotName::snapshot),
-                own);
+        return search.apply(
+                name.map(SnapshotName::volume).orElse(target), name.map(SnapshotName::snapshot));
     }
 
     private BackupRestore restoreOf(
@@ -291,11 +289,12 @@ public final class BackupCommands {
                                         : jobs.restore(
                                                 from, target, to, overwrite, settings.given()),
                         backups -> {
-                            Optional<ClusterId> own =
-                                    toFile.isPresent()
-                                            ? Optional.empty()
-                                            : Optional.of(session.clusterId());
-                            Backup backup = find(backups, target, own);
+                            Backup backup =
+                                    find(
+                                            target,
+                                            toFile.isPresent()
+                                                    ? backups::find
+                                                    : new BackupChoice(session, backups)::find);
                             BackupRestore restore =
                                     restoreOf(store, backups, backup, skipUnreadable);
                             String volume = to.orElse(backup.volume());
@@ -442,7 +441,7 @@ public final class BackupCommands {
                         session,
                         warnings,
                         backups -> {
-                            Backup backup = find(backups, target, Optional.empty());
+                            Backup backup = find(target, backups::find);
                             Path path = socket.orElse(Path.of(backup.volume() + ".sock"));
                             new BackupServer(backups, backup, skipUnreadable, warnings)
                                     .run(listen, path, session::print);

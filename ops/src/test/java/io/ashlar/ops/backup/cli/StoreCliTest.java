@@ -184,6 +184,17 @@ class StoreCliTest extends CommandRunner {
     }
 
     @Test
+    void theNameOfAVolumeDoesNotMeanAnotherClustersBackup() {
+        SampleBackups.createOwned(
+                store, new ClusterId(new UUID(9, 9)), BackupOwner.OPERATOR, "tuesday");
+        succeeds("volume create db --size 1MiB --mirrors 1");
+
+        for (String options : List.of("--overwrite", "--to copy", "--to copy --instant")) {
+            fails("name it as db@tuesday", "backup restore db --store " + store + " " + options);
+        }
+    }
+
+    @Test
     void aBlankVolumeDoesNotCountAsRestored() throws IOException {
         succeeds(add);
         backUp(RecoveryKit.read(kit).key());
