@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 /**
  * The label of a volume that has zeros in place of data that could not be copied to it. Its value
  * is {@link #ABANDONED}, or byte ranges as {@code OFFSET+LENGTH,...}. Ashlar cannot know when an
- * application has repaired such a range, so the volume's user may remove the label.
+ * application has repaired such a range, so the volume's user may remove the label. Snapshots keep
+ * the label that their volume had.
  */
 public final class MissingData {
     public static final String LABEL = "ashlar.io/missing-data";
@@ -69,6 +70,14 @@ public final class MissingData {
                 .collect(Collectors.joining(","));
     }
 
+    /** Returns the value for a snapshot, which may also lack what its volume lacks now. */
+    public static String ofSnapshot(VolumeRow volume, Map<String, String> snapshotLabels) {
+        String own = snapshotLabels.getOrDefault(LABEL, "");
+        return own.equals(ABANDONED)
+                ? own
+                : adding(volume.labels().getOrDefault(LABEL, ""), parse(own).toList());
+    }
+
     private static Stream<Range> parse(String value) {
         return RANGE.matcher(value)
                 .results()
@@ -78,7 +87,11 @@ public final class MissingData {
 
     /** Returns where a volume with these labels and this size may lack data. */
     public static List<Range> ranges(Map<String, String> labels, long sizeBytes) {
-        String value = labels.getOrDefault(LABEL, "");
+        return ranges(labels.getOrDefault(LABEL, ""), sizeBytes);
+    }
+
+    /** Returns the ranges that a value stands for, in a volume of this size. */
+    public static List<Range> ranges(String value, long sizeBytes) {
         return value.equals(ABANDONED) ? List.of(new Range(0, sizeBytes)) : parse(value).toList();
     }
 

@@ -440,4 +440,15 @@ class ClonesTest extends CatalogFixture {
 
         assertEquals(missing, cloned("db", "monday", "test").labels());
     }
+
+    @Test
+    void aSnapshotKeepsTheReportOfMissingDataAfterItsVolumeIsRepaired() {
+        Map<String, String> missing = Map.of(MissingData.LABEL, "4096+8192");
+        catalog.submit(new Command.SetLabels("db", missing, Set.of()));
+        take("db", "damaged");
+        catalog.submit(new Command.SetLabels("db", Map.of(), missing.keySet()));
+
+        assertEquals(missing, cloned("db", "damaged", "a").labels());
+        assertEquals(Map.of(), cloned("db", "monday", "b").labels());
+    }
 }

@@ -22,6 +22,7 @@ import io.ashlar.ops.backup.store.SnapshotSource;
 import io.ashlar.ops.backup.store.StoreLocation;
 import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.cluster.Progress;
+import io.ashlar.ops.snapshot.LabelledSnapshots;
 import io.ashlar.ops.snapshot.SnapshotCreation;
 import io.ashlar.ops.snapshot.SnapshotDeletion;
 import io.ashlar.ops.snapshot.SnapshotHold;
@@ -196,7 +197,10 @@ public record BackupCreation(
 
     private Backup copy(SaveOperation operation, SnapshotSource source, String name) {
         BackupDetails details =
-                details(cluster, source.volume(), location(), owner, Optional.empty());
+                details(cluster, source.volume(), location(), owner, Optional.empty())
+                        .withMissingData(
+                                new LabelledSnapshots(cluster)
+                                        .missingData(source.volume().volume(), source.snapshot()));
         long size = source.snapshot().sizeBytes();
         Progress progress = newProgress.get();
         try {
@@ -231,7 +235,8 @@ public record BackupCreation(
                 Optional.of(new KnownBackups(store, recorded, view.snapshots())),
                 metadata.schedulesOf(volume),
                 new DiskIdentities(metadata).adopted(volume),
-                metadata.storedSettings(volume));
+                metadata.storedSettings(volume),
+                "");
     }
 
     /** Returns the store as the tables record it. */

@@ -8,6 +8,9 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.FoundSnapshot;
+import io.ashlar.metadata.model.MissingData;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +48,16 @@ public record LabelledSnapshots(MetadataClient metadata) {
                 .orElseThrow(() ->
                         new StorageException(
                                 ErrorCode.NOT_FOUND, "there is no snapshot '" + name + "'"));
+    }
+
+    /** Returns what a snapshot of this volume may lack, as a value of {@link MissingData}. */
+    public String missingData(VolumeRow volume, SnapshotRow snapshot) {
+        return MissingData.ofSnapshot(
+                volume,
+                find(volume.name() + "@", snapshot.id().value()).stream()
+                        .findFirst()
+                        .map(FoundSnapshot::labels)
+                        .orElse(Map.of()));
     }
 
     /** Sets some labels and removes others, atomically. */

@@ -6,7 +6,9 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.backup.store.SnapshotSource;
 import io.ashlar.ops.cluster.Answers;
+import io.ashlar.ops.snapshot.LabelledSnapshots;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +21,13 @@ public record MissingDataLabel(MetadataClient cluster, VolumeId id) {
         if (!ranges.isEmpty()) {
             change(value -> MissingData.adding(value, ranges));
         }
+    }
+
+    /** Records that the volume has got the content of one of its snapshots. */
+    void inherit(SnapshotSource from) {
+        String value =
+                new LabelledSnapshots(cluster).missingData(from.volume().volume(), from.snapshot());
+        add(MissingData.ranges(value, from.snapshot().sizeBytes()));
     }
 
     /** Records all that is missing after the volume's whole content was replaced. */

@@ -296,10 +296,11 @@ public final class VolumeRewrite {
             mixed = true;
             long bytes = content.write(target, previous, start);
             target.flush();
-            // A snapshot may have the same zeros, and an image may end before them.
-            if (row.source().kind() != RewriteSource.Kind.REVERT
-                    && end(row.source(), target.volume()) == target.volume().sizeBytes()) {
-                new MissingDataLabel(cluster, id).replace(content.skipped());
+            MissingDataLabel missing = new MissingDataLabel(cluster, id);
+            if (row.source().kind() == RewriteSource.Kind.REVERT) {
+                missing.inherit(exports.source(name + "@" + row.source().name()));
+            } else if (end(row.source(), target.volume()) == target.volume().sizeBytes()) {
+                missing.replace(content.skipped()); // a shorter image may end before the zeros
             }
             completion.run();
             attempt.end(End.FINISHED);
@@ -415,6 +416,7 @@ public final class VolumeRewrite {
                 return 0;
             }
             SnapshotSource previous = exports.source(previous(row).toString());
+            new MissingDataLabel(cluster, id).inherit(previous);
             if (row.source().kind() == RewriteSource.Kind.REVERT && !row.replaced()) {
                 SnapshotCopy.Ranges changes =
                         SnapshotCopy.changes(

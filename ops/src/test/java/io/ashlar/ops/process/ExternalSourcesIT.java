@@ -334,9 +334,20 @@ class ExternalSourcesIT {
 
         for (String volume : List.of("plain", "early")) {
             assertMentions("0+262144", cluster.ashlarFails("source", "wait", volume));
+            cluster.ashlar("snapshot", "create", volume + "@zeros");
             cluster.ashlar("volume", "import", volume, image.toString(), "--force");
             cluster.ashlar("source", "wait", volume);
         }
+
+        String export = scratch.resolve("zeros.img").toString();
+        cluster.ashlar("volume", "export", "plain", export);
+        assertMentions("0+262144", cluster.ashlarFails("volume", "export", "plain@zeros", export));
+        cluster.ashlar("backup", "create", "plain@zeros", option);
+        assertMentions(
+                "zeros",
+                cluster.ashlarFails("backup", "restore", "plain@zeros", "--to=again", option));
+        cluster.ashlar("snapshot", "revert", "plain@zeros", "--force");
+        assertMentions("0+262144", cluster.ashlarFails("source", "wait", "plain"));
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.ashlar.metadata.catalog.Schedules;
 import io.ashlar.metadata.catalog.rules.IdentityRule;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.VolumeCompression;
@@ -105,6 +106,13 @@ class SettingsCopyTest extends OnTwoSites {
                 new Command.RemoveSchedule(
                         primary.catalog.tables().schedules().rows().getFirst().id(), false));
         assertFollows();
+    }
+
+    @Test
+    void aReplicaReportsTheDataThatItsPrimaryLacks() {
+        label(primary, Map.of(MissingData.LABEL, "4096+8192"));
+        assertFollows();
+        assertEquals("4096+8192", replica.volume("data").volume().labels().get(MissingData.LABEL));
     }
 
     @Test

@@ -8,14 +8,18 @@ import io.ashlar.metadata.catalog.rules.EndedSnapshots;
 import io.ashlar.metadata.catalog.rules.SnapshotGroups;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.SnapshotLabels;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Applies the events that record that a snapshot was requested, taken or deleted. */
@@ -47,6 +51,18 @@ final class SnapshotChanges {
             tables.put(Schema.SNAPSHOTS, row.key(), row);
             tables.put(Schema.PLANNED, row.id(), row.volume());
             CloneReferences.acquire(tables, row.origin());
+            inheritMissingData(tables, row);
+        }
+    }
+
+    /** Peers of 0.3.0 do not do this, so it begins when the upgrade is finalized. */
+    private static void inheritMissingData(Tables tables, SnapshotRow row) {
+        String missing = tables.volumes().require(row.volume()).labels().get(MissingData.LABEL);
+        if (missing != null && tables.version().isAtLeast(ClusterVersion.V0_4_0)) {
+            tables.put(
+                    Schema.SNAPSHOT_LABELS,
+                    row.key(),
+                    new SnapshotLabels(row.key(), Map.of(MissingData.LABEL, missing)));
         }
     }
 

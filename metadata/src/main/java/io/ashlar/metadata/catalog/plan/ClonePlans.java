@@ -67,8 +67,10 @@ final class ClonePlans {
                         .with(given);
         Map<String, String> labels = new TreeMap<>(settings.only(settings::isSet).toLabels());
         labels.putAll(c.labels());
-        Optional.ofNullable(parent.labels().get(MissingData.LABEL))
-                .ifPresent(missing -> labels.put(MissingData.LABEL, missing));
+        String missing = MissingData.ofSnapshot(parent, Views.labels(tables, snapshot.key()));
+        if (!missing.isEmpty()) {
+            labels.put(MissingData.LABEL, missing);
+        }
         // Inherited blocks are encrypted with the parent's key, and copied without re-encryption.
         Plan creation =
                 VolumePlans.create(

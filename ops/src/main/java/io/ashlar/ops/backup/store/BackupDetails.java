@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup.store;
 
+import io.ashlar.common.value.Copy;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.DiskIdentity;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Optional;
  * @param schedule empty for a manual backup
  * @param known empty if the cluster was not asked, so that only snapshot ids can reveal a rollback
  * @param identity the identity that the volume has adopted from another
+ * @param missingData what the snapshot lacks, if that may be more than its volume does
  */
 public record BackupDetails(
         BackupOwner owner,
@@ -19,7 +21,8 @@ public record BackupDetails(
         Optional<KnownBackups> known,
         List<AppliedSchedule> schedules,
         Optional<DiskIdentity> identity,
-        Map<String, String> settings) {
+        Map<String, String> settings,
+        String missingData) {
     static final BackupDetails NONE =
             new BackupDetails(
                     BackupOwner.OPERATOR,
@@ -27,7 +30,12 @@ public record BackupDetails(
                     Optional.empty(),
                     List.of(),
                     Optional.empty(),
-                    Map.of());
+                    Map.of(),
+                    "");
+
+    public BackupDetails withMissingData(String value) {
+        return Copy.of(BackupDetails.class, this).with(BackupDetails::missingData, value).build();
+    }
 
     /**
      * The schedule that makes a backup. The names of the components are part of the store's format.

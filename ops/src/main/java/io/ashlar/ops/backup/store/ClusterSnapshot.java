@@ -2,11 +2,13 @@ package io.ashlar.ops.backup.store;
 
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.dataplane.volume.SnapshotMark;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.ops.attach.BulkClient;
 import java.io.Reader;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** A snapshot that is read from a cluster's servers. */
@@ -28,7 +30,11 @@ record ClusterSnapshot(ClusterId cluster, SnapshotSource source) implements Back
 
     @Override
     public Map<String, String> labels() {
-        return source.volume().volume().labels();
+        Map<String, String> labels = new TreeMap<>(source.volume().volume().labels());
+        if (!details().missingData().isEmpty()) {
+            labels.put(MissingData.LABEL, details().missingData());
+        }
+        return labels;
     }
 
     @Override

@@ -5,6 +5,7 @@ import static io.ashlar.common.error.StorageException.require;
 
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.crypt.MasterKeys;
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -17,6 +18,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.api.VolumeSelection;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.RecoverableVolume;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -41,6 +43,7 @@ import io.ashlar.ops.report.JsonPages;
 import io.ashlar.ops.report.NbdUris;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.Times;
+import io.ashlar.ops.snapshot.LabelledSnapshots;
 import io.ashlar.ops.snapshot.StableRead;
 import io.ashlar.ops.volume.ClientReconnect;
 import io.ashlar.ops.volume.CopyWarnings;
@@ -555,13 +558,27 @@ public record VolumeCommands(Session session) {
                                     "The image's format: raw, qcow2 or any other that qemu-img writes "
                                             + "(default: ${DEFAULT-VALUE}).")
                     String format) {
-        ImageTransfer transfer =
-                transfer(
-                        session.volumeOrRetained(
-                                SnapshotName.of(name).map(SnapshotName::volume).orElse(name)));
-        session.print(
+        VolumeView view =
+                session.volumeOrRetained(
+                        SnapshotName.of(name).map(SnapshotName::volume).orElse(name));
+        String missing =
                 new StableRead(session, "export", session.warnings())
-                        .run(name, snapshot -> transfer.exportTo(snapshot, file, format)));
+                        .run(
+                                name,
+                                snapshot -> {
+                                    String lacked =
+                                            new LabelledSnapshots(session)
+                                                    .missingData(view.volume(), snapshot);
+                                    session.print(transfer(view).exportTo(snapshot, file, format));
+                                    return MissingData.adding(
+                                            "", MissingData.ranges(lacked, snapshot.sizeBytes()));
+                                });
+        if (!missing.isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.CORRUPT,
+                    "the image is written, but '%s' has zeros in place of lost data, within the byte ranges (offset+length) %s"
+                            .formatted(name, missing));
+        }
     }
 
     private ImageTransfer transfer(VolumeView view) {

@@ -163,7 +163,8 @@ final class ModelVolume {
                     known,
                     List.of(),
                     settings.flatMap(SavedVolume::adopted),
-                    Map.of());
+                    Map.of(),
+                    "");
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.ashlar.metadata.model.replication.settings;
 
 import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.Labels;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSettings;
 import java.util.HashMap;
@@ -12,7 +13,7 @@ import java.util.Map;
  *
  * @param identity the text of its {@code DiskIdentity}
  * @param settings the values by the key of their {@code VolumeSetting}
- * @param labels those of its users
+ * @param labels those of its users, and that of {@link MissingData}
  * @param backedUp whether it has a backup schedule
  */
 public record MemberSettings(
@@ -26,7 +27,8 @@ public record MemberSettings(
     /** Omits the labels that record the state of one cluster. */
     public MemberSettings {
         Map<String, String> kept = new HashMap<>(labels);
-        kept.keySet().removeIf(key -> key.startsWith("ashlar.io/"));
+        kept.keySet()
+                .removeIf(key -> key.startsWith("ashlar.io/") && !key.equals(MissingData.LABEL));
 
         labels = Labels.sorted(kept);
     }
