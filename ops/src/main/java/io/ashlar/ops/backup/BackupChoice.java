@@ -3,17 +3,18 @@ package io.ashlar.ops.backup;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.DiskIdentity;
-import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.backup.store.Backup;
 import io.ashlar.ops.backup.store.Backups;
+import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.volume.DiskIdentities;
+import io.ashlar.ops.volume.VolumeRewrite;
 import java.util.Optional;
 
 /** Finds the backup that a restore into a cluster means. */
-public record BackupChoice(MetadataClient cluster, Backups backups) {
+public record BackupChoice(ClusterAccess cluster, Backups backups) {
     /**
      * Returns a volume's backup with this name, or else its newest.
      *
@@ -37,7 +38,15 @@ public record BackupChoice(MetadataClient cluster, Backups backups) {
 
     /** Whether a volume is the one that was backed up, or may be its unfinished restore. */
     private boolean continues(VolumeRow volume, Backup backup) {
-        if (InstantRestore.isUnfinished(volume) || RewriteRow.describe(volume).isPresent()) {
+        boolean isRewritten =
+                new VolumeRewrite(cluster, volume, _ -> {})
+                        .unfinished()
+                        .filter(row -> row.source().name().equals(backup.fullName()))
+                        .isPresent();
+        // A volume that a restore has just created has no data of its own.
+        if (isRewritten
+                || volume.labels().containsKey(Labels.RESTORING)
+                || InstantRestore.isPending(backup, volume)) {
             return true;
         }
         DiskIdentity disk =
