@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -72,10 +73,20 @@ public final class MissingData {
 
     /** Returns the value for a snapshot, which may also lack what its volume lacks now. */
     public static String ofSnapshot(VolumeRow volume, Map<String, String> snapshotLabels) {
-        String own = snapshotLabels.getOrDefault(LABEL, "");
-        return own.equals(ABANDONED)
-                ? own
-                : adding(volume.labels().getOrDefault(LABEL, ""), parse(own).toList());
+        String own = of(snapshotLabels);
+        return own.equals(ABANDONED) ? own : adding(of(volume.labels()), parse(own).toList());
+    }
+
+    /** Returns the value among these labels; empty if nothing is missing. */
+    public static String of(Map<String, String> labels) {
+        return labels.getOrDefault(LABEL, "");
+    }
+
+    /** Returns these labels with a value, or without the label if the value is empty. */
+    public static Map<String, String> labels(Map<String, String> labels, String value) {
+        Map<String, String> next = new TreeMap<>(labels);
+        next.compute(LABEL, (_, _) -> value.isEmpty() ? null : value);
+        return next;
     }
 
     private static Stream<Range> parse(String value) {
@@ -87,7 +98,7 @@ public final class MissingData {
 
     /** Returns where a volume with these labels and this size may lack data. */
     public static List<Range> ranges(Map<String, String> labels, long sizeBytes) {
-        return ranges(labels.getOrDefault(LABEL, ""), sizeBytes);
+        return ranges(of(labels), sizeBytes);
     }
 
     /** Returns the ranges that a value stands for, in a volume of this size. */

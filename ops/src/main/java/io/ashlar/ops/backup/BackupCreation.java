@@ -196,11 +196,7 @@ public record BackupCreation(
     }
 
     private Backup copy(SaveOperation operation, SnapshotSource source, String name) {
-        BackupDetails details =
-                details(cluster, source.volume(), location(), owner, Optional.empty())
-                        .withMissingData(
-                                new LabelledSnapshots(cluster)
-                                        .missingData(source.volume().volume(), source.snapshot()));
+        BackupDetails details = details(cluster, source, location(), owner, Optional.empty());
         long size = source.snapshot().sizeBytes();
         Progress progress = newProgress.get();
         try {
@@ -217,10 +213,11 @@ public record BackupCreation(
     /** Reads what a backup of a volume records besides the volume's row. */
     public static BackupDetails details(
             MetadataClient metadata,
-            VolumeView view,
+            SnapshotSource source,
             String store,
             BackupOwner owner,
             Optional<BackupDetails.Schedule> schedule) {
+        VolumeView view = source.volume();
         VolumeId volume = view.volume().id();
         List<BackupRow.InStore> recorded =
                 metadata
@@ -236,7 +233,7 @@ public record BackupCreation(
                 metadata.schedulesOf(volume),
                 new DiskIdentities(metadata).adopted(volume),
                 metadata.storedSettings(volume),
-                "");
+                new LabelledSnapshots(metadata).missingData(view.volume(), source.snapshot()));
     }
 
     /** Returns the store as the tables record it. */

@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.IdentityRow;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
@@ -105,7 +106,9 @@ record SettingsCopy(MetadataClient metadata, ReplicationRow row, GroupOffer offe
         }
         copySchedules(known, source, members);
         List<String> outdated = copyNames(members, known.peer().outdatedNames());
-        GroupSettings peer = new GroupSettings(source.volumes(), source.schedules(), outdated);
+        GroupSettings peer =
+                new GroupSettings(source.volumes(), source.schedules(), outdated)
+                        .withoutMissingData();
         if (!peer.equals(known.peer())) {
             metadata.submit(
                     new Command.RecordPeerSettings(row.name(), row.id(), peer), Answer.Done.class);
@@ -163,7 +166,9 @@ record SettingsCopy(MetadataClient metadata, ReplicationRow row, GroupOffer offe
     private void copyLabels(Member member) {
         Map<String, String> own = member.own.labels();
         Predicate<String> follows =
-                key -> Objects.equals(own.get(key), member.previous.labels().get(key));
+                key ->
+                        key.equals(MissingData.LABEL)
+                                || Objects.equals(own.get(key), member.previous.labels().get(key));
         Map<String, String> set = new HashMap<>(member.source.labels());
         set.entrySet().removeAll(own.entrySet());
         set.keySet().removeIf(key -> own.containsKey(key) && !follows.test(key));

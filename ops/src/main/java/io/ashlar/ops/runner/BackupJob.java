@@ -201,7 +201,7 @@ final class BackupJob extends Task<JobRow, Command.EndJob> {
                 calls.repeat(group ->
                         BackupCreation.details(
                                 group,
-                                source.volume(),
+                                source,
                                 job.task().store(),
                                 owner,
                                 Optional.of(

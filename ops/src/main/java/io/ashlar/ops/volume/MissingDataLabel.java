@@ -23,7 +23,7 @@ public record MissingDataLabel(MetadataClient cluster, VolumeId id) {
         }
     }
 
-    /** Records that the volume has got the content of one of its snapshots. */
+    /** Records that the volume gets the content of one of its snapshots. */
     void inherit(SnapshotSource from) {
         String value =
                 new LabelledSnapshots(cluster).missingData(from.volume().volume(), from.snapshot());

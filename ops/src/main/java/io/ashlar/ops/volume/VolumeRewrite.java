@@ -293,14 +293,17 @@ public final class VolumeRewrite {
                                                     == target.volume().sizeBytes()
                                     ? Start.REPLACED
                                     : Start.RESUMED;
+            if (row.source().kind() == RewriteSource.Kind.REVERT) {
+                new MissingDataLabel(cluster, id)
+                        .inherit(exports.source(name + "@" + row.source().name()));
+            }
             mixed = true;
             long bytes = content.write(target, previous, start);
             target.flush();
-            MissingDataLabel missing = new MissingDataLabel(cluster, id);
-            if (row.source().kind() == RewriteSource.Kind.REVERT) {
-                missing.inherit(exports.source(name + "@" + row.source().name()));
-            } else if (end(row.source(), target.volume()) == target.volume().sizeBytes()) {
-                missing.replace(content.skipped()); // a shorter image may end before the zeros
+            // A snapshot may have the same zeros, and an image may end before them.
+            if (row.source().kind() != RewriteSource.Kind.REVERT
+                    && end(row.source(), target.volume()) == target.volume().sizeBytes()) {
+                new MissingDataLabel(cluster, id).replace(content.skipped());
             }
             completion.run();
             attempt.end(End.FINISHED);

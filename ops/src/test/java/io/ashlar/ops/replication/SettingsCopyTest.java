@@ -111,8 +111,32 @@ class SettingsCopyTest extends OnTwoSites {
     @Test
     void aReplicaReportsTheDataThatItsPrimaryLacks() {
         label(primary, Map.of(MissingData.LABEL, "4096+8192"));
-        assertFollows();
-        assertEquals("4096+8192", replica.volume("data").volume().labels().get(MissingData.LABEL));
+        write(primary, 7, 1);
+        cycle(replica, primary);
+        assertEquals("4096+8192", missingAtReplica());
+        assertEquals(
+                Map.of(),
+                replica.catalog
+                        .tables()
+                        .table(Schema.PEER_SETTINGS)
+                        .rows()
+                        .getFirst()
+                        .volumes()
+                        .getFirst()
+                        .labels(),
+                "a peer of 0.3.0 would not store it");
+
+        label(primary, Map.of(), MissingData.LABEL);
+        replica.worker(primary.served(), 8).step();
+        assertEquals("", missingAtReplica());
+
+        replica.changeRole(RoleChange.FORCE_PROMOTE);
+        cycle(replica, primary);
+        assertEquals("4096+8192", missingAtReplica(), "the repaired data has not arrived");
+    }
+
+    private String missingAtReplica() {
+        return MissingData.of(replica.volume("data").volume().labels());
     }
 
     @Test

@@ -5,6 +5,8 @@ import io.ashlar.metadata.catalog.rules.HoldRule;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.ClusterVersion;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -68,6 +70,12 @@ final class ReplicationChanges {
         if (before.isEmpty()) {
             setMembership(tables, row, true);
         }
+        if (state.role() == GroupRole.PRIMARY
+                && old.role() != GroupRole.PRIMARY
+                && tables.version().isAtLeast(ClusterVersion.V0_4_0)) {
+            old.newest()
+                    .ifPresent(point -> inheritMissingData(tables, before.orElseThrow(), point));
+        }
         // After a promotion, an older point may be the only good data.
         before.ifPresent(previous ->
                 release(
@@ -100,6 +108,24 @@ final class ReplicationChanges {
                                                         ? request(tables, row, point)
                                                         : point))));
         return Outcome.DONE;
+    }
+
+    /**
+     * The label of a replica ends with its primary's, which is before the repaired data arrives.
+     */
+    private static void inheritMissingData(
+            Tables tables, ReplicationRow row, ReplicationPoint point) {
+        for (SnapshotRow snapshot : ReplicationRule.snapshots(tables, row, point)) {
+            VolumeRow volume = tables.volumes().require(snapshot.volume());
+            tables.put(
+                    Schema.VOLUMES,
+                    volume.id(),
+                    volume.withLabels(
+                            MissingData.labels(
+                                    volume.labels(),
+                                    MissingData.ofSnapshot(
+                                            volume, Views.labels(tables, snapshot.key())))));
+        }
     }
 
     private static void changeVolumes(Tables tables, ReplicationRow before, ReplicationRow next) {

@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup.store;
 
-import io.ashlar.common.value.Copy;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.DiskIdentity;
 import java.util.List;
@@ -13,7 +12,7 @@ import java.util.Optional;
  * @param schedule empty for a manual backup
  * @param known empty if the cluster was not asked, so that only snapshot ids can reveal a rollback
  * @param identity the identity that the volume has adopted from another
- * @param missingData what the snapshot lacks, if that may be more than its volume does
+ * @param missingData what the snapshot may lack; if empty, the label of its volume applies
  */
 public record BackupDetails(
         BackupOwner owner,
@@ -32,10 +31,6 @@ public record BackupDetails(
                     Optional.empty(),
                     Map.of(),
                     "");
-
-    public BackupDetails withMissingData(String value) {
-        return Copy.of(BackupDetails.class, this).with(BackupDetails::missingData, value).build();
-    }
 
     /**
      * The schedule that makes a backup. The names of the components are part of the store's format.

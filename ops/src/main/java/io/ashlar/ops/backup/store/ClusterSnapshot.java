@@ -8,7 +8,6 @@ import io.ashlar.ops.attach.BulkClient;
 import java.io.Reader;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** A snapshot that is read from a cluster's servers. */
@@ -30,11 +29,9 @@ record ClusterSnapshot(ClusterId cluster, SnapshotSource source) implements Back
 
     @Override
     public Map<String, String> labels() {
-        Map<String, String> labels = new TreeMap<>(source.volume().volume().labels());
-        if (!details().missingData().isEmpty()) {
-            labels.put(MissingData.LABEL, details().missingData());
-        }
-        return labels;
+        Map<String, String> labels = source.volume().volume().labels();
+        String missing = details().missingData();
+        return missing.isEmpty() ? labels : MissingData.labels(labels, missing);
     }
 
     @Override

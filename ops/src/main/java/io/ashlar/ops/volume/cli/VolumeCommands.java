@@ -576,7 +576,7 @@ public record VolumeCommands(Session session) {
         if (!missing.isEmpty()) {
             throw new StorageException(
                     ErrorCode.CORRUPT,
-                    "the image is written, but '%s' has zeros in place of lost data, within the byte ranges (offset+length) %s"
+                    "the image is written, but '%s' may have zeros in place of lost data, within the byte ranges (offset+length) %s"
                             .formatted(name, missing));
         }
     }

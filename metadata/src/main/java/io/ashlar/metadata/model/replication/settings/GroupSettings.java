@@ -35,6 +35,17 @@ public record GroupSettings(
         this(volumes, schedules, List.of());
     }
 
+    /**
+     * Returns what may be logged. A peer of 0.3.0 would drop the label of missing data, and so
+     * diverge.
+     */
+    public GroupSettings withoutMissingData() {
+        return new GroupSettings(
+                volumes.stream().map(MemberSettings::withoutMissingData).toList(),
+                schedules,
+                outdatedNames);
+    }
+
     /** Whether a schedule has a calendar, which earlier releases would drop. */
     public boolean hasCalendars() {
         return schedules.stream().anyMatch(row -> row.calendar().isPresent());

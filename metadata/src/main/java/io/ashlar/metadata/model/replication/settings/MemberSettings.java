@@ -33,6 +33,11 @@ public record MemberSettings(
         labels = Labels.sorted(kept);
     }
 
+    MemberSettings withoutMissingData() {
+        return new MemberSettings(
+                name, reservesNames, identity, settings, MissingData.labels(labels, ""), backedUp);
+    }
+
     public static MemberSettings of(
             VolumeRow volume, DiskIdentity identity, boolean backedUp, VolumeSettings settings) {
         return new MemberSettings(
