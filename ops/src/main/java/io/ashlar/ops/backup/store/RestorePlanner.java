@@ -170,7 +170,8 @@ final class RestorePlanner {
                 .filter(each ->
                         !isDeleted(each) && (scope.at().isPresent() || !each.history.isEmpty()))
                 .map(Candidate::name)
-                .forEach(names::remove); return Set.copyOf(names);
+                .forEach(names::remove);
+        return Set.copyOf(names);
     }
 
     /** Returns the volumes of the record, and the others that the cluster has backed up. */
