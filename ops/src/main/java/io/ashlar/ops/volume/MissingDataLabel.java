@@ -1,12 +1,13 @@
 package io.ashlar.ops.volume;
 
+import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.model.FoundSnapshot;
 import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.ops.backup.store.SnapshotSource;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.snapshot.LabelledSnapshots;
 import java.util.List;
@@ -24,10 +25,15 @@ public record MissingDataLabel(MetadataClient cluster, VolumeId id) {
     }
 
     /** Records that the volume gets the content of one of its snapshots. */
-    void inherit(SnapshotSource from) {
-        String value =
-                new LabelledSnapshots(cluster).missingData(from.volume().volume(), from.snapshot());
-        add(MissingData.ranges(value, from.snapshot().sizeBytes()));
+    void inherit(String snapshot) {
+        add(Answers.retryWhileUnavailable(() -> missingIn(snapshot)));
+    }
+
+    private List<MissingData.Range> missingIn(String name) {
+        FoundSnapshot snapshot =
+                new LabelledSnapshots(cluster)
+                        .get(new SnapshotName(cluster.volume(id).volume().name(), name));
+        return MissingData.ranges(snapshot.labels(), snapshot.row().sizeBytes());
     }
 
     /** Records all that is missing after the volume's whole content was replaced. */

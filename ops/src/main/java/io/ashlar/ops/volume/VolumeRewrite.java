@@ -293,17 +293,15 @@ public final class VolumeRewrite {
                                                     == target.volume().sizeBytes()
                                     ? Start.REPLACED
                                     : Start.RESUMED;
-            if (row.source().kind() == RewriteSource.Kind.REVERT) {
-                new MissingDataLabel(cluster, id)
-                        .inherit(exports.source(name + "@" + row.source().name()));
-            }
             mixed = true;
             long bytes = content.write(target, previous, start);
             target.flush();
-            // A snapshot may have the same zeros, and an image may end before them.
-            if (row.source().kind() != RewriteSource.Kind.REVERT
-                    && end(row.source(), target.volume()) == target.volume().sizeBytes()) {
-                new MissingDataLabel(cluster, id).replace(content.skipped());
+            MissingDataLabel missing = new MissingDataLabel(cluster, id);
+            if (row.source().kind() == RewriteSource.Kind.REVERT) {
+                missing.inherit(row.source().name());
+            } else if (end(row.source(), target.volume())
+                    == target.volume().sizeBytes()) { // an image may end before the zeros
+                missing.replace(content.skipped());
             }
             completion.run();
             attempt.end(End.FINISHED);
@@ -419,7 +417,7 @@ public final class VolumeRewrite {
                 return 0;
             }
             SnapshotSource previous = exports.source(previous(row).toString());
-            new MissingDataLabel(cluster, id).inherit(previous);
+            new MissingDataLabel(cluster, id).inherit(previous.snapshot().name());
             if (row.source().kind() == RewriteSource.Kind.REVERT && !row.replaced()) {
                 SnapshotCopy.Ranges changes =
                         SnapshotCopy.changes(

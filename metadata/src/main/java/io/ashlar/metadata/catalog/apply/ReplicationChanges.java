@@ -72,6 +72,7 @@ final class ReplicationChanges {
         }
         if (state.role() == GroupRole.PRIMARY
                 && old.role() != GroupRole.PRIMARY
+                && state.forced()
                 && tables.version().isAtLeast(ClusterVersion.V0_4_0)) {
             old.newest()
                     .ifPresent(point -> inheritMissingData(tables, before.orElseThrow(), point));
