@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.ops.volume.VolumeReport;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -44,17 +46,21 @@ class MirrorLossIT {
         // 2. The server returns and resyncs, until the metadata shows its mirror in sync.
         cluster.restart("server-2");
         cluster.awaitInSync("files", LIMIT);
-        long missedMost = bytesCopied(0, 1);
+        long missedMost = bytesCopied(Instant.EPOCH);
+        assertTrue(missedMost > 0, "nothing was copied");
         assertTrue(missedMost <= IMAGE_MIB * MIB, () -> missedMost + " bytes copied");
 
         // 3. After missing a small change, it resyncs about that much, not the whole volume.
         cluster.kill("server-2");
-        long earlier = bytesCopied(0, 0);
+        Instant killed = Instant.now();
         change(image);
         change(cluster.uri("server-1", "files"));
         cluster.restart("server-2");
         cluster.awaitInSync("files", LIMIT);
-        long missedLittle = bytesCopied(earlier, CHANGED_MIB * MIB);
+        long missedLittle = bytesCopied(killed);
+        // An interrupted resync does not count the blocks whose replies were lost.
+        List<Long> staleMib = logged(killed, "is back, (\\d+)[.\\d]*MiB to copy");
+        assertTrue(Collections.max(staleMib) >= CHANGED_MIB, staleMib::toString);
         System.out.println(
                 "resync: %d bytes copied after the image, %d after a change of %d MiB"
                         .formatted(missedMost, missedLittle, CHANGED_MIB));
@@ -119,28 +125,34 @@ class MirrorLossIT {
                 .toList();
     }
 
+    /** Waits until the logs report a resync of server-2 after a time, and returns its bytes. */
+    private long bytesCopied(Instant since) {
+        return logged(since, "is in sync again, (\\d+) bytes").stream()
+                .mapToLong(Long::longValue)
+                .sum();
+    }
+
     /**
-     * Waits until the logs report at least {@code least} bytes resynced to server-2 beyond the
-     * {@code earlier} ones, and returns that number. Any server may coordinate a resync.
+     * Waits for log lines about the mirror on server-2, and returns the number in each. Any server
+     * may coordinate a resync.
      */
-    private long bytesCopied(long earlier, long least) {
+    private List<Long> logged(Instant since, String message) {
         long mirror =
                 cluster.volume("files").mirrors().stream()
                         .filter(one -> one.server().equals("server-2"))
                         .findFirst()
                         .orElseThrow()
                         .id();
-        Pattern copied = Pattern.compile("mirror " + mirror + " is in sync again, (\\d+) bytes");
+        Pattern pattern = Pattern.compile("(?m)^(\\S+Z) .* mirror " + mirror + " " + message);
         return Await.until(
-                least + " bytes are copied",
+                "a log has '" + message + "'",
                 LIMIT,
                 () ->
                         Stream.of("server-1", "server-2", "server-3")
-                                        .flatMap(server ->
-                                                copied.matcher(cluster.log(server)).results())
-                                        .mapToLong(line -> Long.parseLong(line.group(1)))
-                                        .sum()
-                                - earlier,
-                bytes -> bytes >= least);
+                                .flatMap(server -> pattern.matcher(cluster.log(server)).results())
+                                .filter(line -> Instant.parse(line.group(1)).isAfter(since))
+                                .map(line -> Long.parseLong(line.group(2)))
+                                .toList(),
+                found -> !found.isEmpty());
     }
 }
