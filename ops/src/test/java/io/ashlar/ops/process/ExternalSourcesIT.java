@@ -52,7 +52,7 @@ class ExternalSourcesIT {
         cluster =
                 LocalCluster.start(
                         "sources",
-                        "--device-bytes=" + 1024 * MIB,
+                        "--device-bytes=" + 2048L * MIB,
                         "--server-option=--master-key=" + master);
         runner = cluster.startRunner("r1", shared);
         cluster.awaitMasterKeys(master, LIMIT);
