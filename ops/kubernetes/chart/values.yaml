@@ -260,8 +260,11 @@ monitoring:
   interval: 30s
   # The labels by which your Prometheus selects these objects.
   labels: {}
+  # A Secret whose key 'token' is the bearer token for all metrics, even without these objects.
+  # Default: ashlar-metrics, which the chart creates unless trustedNetwork is set.
+  tokenSecretName: ""
 
-# Mode cluster: admits only Ashlar's own pods and the nodes to the daemons. The metrics ports stay open.
+# Mode cluster: admits only Ashlar's own pods and the nodes to the daemons. Any pod can still reach the metrics ports.
 networkPolicy:
   enabled: false
   # The addresses from which the nodes' host network reaches pods.

@@ -26,6 +26,17 @@ def read_nbd(address: str, volume: str, tls: bool) -> subprocess.CompletedProces
                   " head -c 64 /tmp/copy")
 
 
+def scrape(address: str, token: str) -> str:
+    """Returns the status line with which a server answers a request for its metrics."""
+    request = f"GET /metrics HTTP/1.0\r\nAuthorization: Bearer {token}\r\n\r\n"
+    return in_pod(f"exec 3<>/dev/tcp/{address}/9501; cat >&3; head -1 <&3", request).stdout
+
+
+def metrics_token(release: Release) -> str:
+    data = release.api.get("secrets/ashlar-metrics", NAMESPACE)["data"]
+    return base64.b64decode(data["token"]).decode()
+
+
 def give(release: Release, files: dict[str, str]) -> None:
     """Copies entries of the generated Secret into the pod."""
     data = release.api.get("secrets/ashlar-credentials", NAMESPACE)["data"]
@@ -65,6 +76,9 @@ def closed(release: Release) -> None:
             for port in (4420, 8009):
                 check("Connection refused" in in_pod(f": </dev/tcp/{address}/{port}").stderr,
                       f"{address} listens for NVMe hosts on port {port}")
+            check(" 401 " in scrape(address, "guess"), f"{address} shows its metrics to any pod")
+            check(" 200 " in scrape(address, metrics_token(release)),
+                  f"{address} refuses the token for its metrics")
         give(release, {"tls.crt": "client-cert.pem", "tls.key": "client-key.pem"})
         for address in servers:
             result = read_nbd(address, snapshot, True)

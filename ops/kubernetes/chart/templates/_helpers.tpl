@@ -77,6 +77,23 @@ ashlar-credentials
 {{- end }}
 {{- end }}
 
+{{/* The name of the Secret with the token that opens the metrics; empty if they are open to all. */}}
+{{- define "ashlar.metricsSecret" -}}
+{{- if .Values.monitoring.tokenSecretName }}
+  {{- .Values.monitoring.tokenSecretName }}
+{{- else if not .Values.trustedNetwork }}
+  {{- "ashlar-metrics" }}
+{{- end }}
+{{- end }}
+
+{{- define "ashlar.metricsTokenVariable" -}}
+{{- with include "ashlar.metricsSecret" . -}}
+- name: ASHLAR_METRICS_TOKEN
+  valueFrom:
+    secretKeyRef: {name: {{ quote . }}, key: token}
+{{- end }}
+{{- end }}
+
 {{/* The name of the Secret with the sealing key; empty if there is none. */}}
 {{- define "ashlar.sealingSecret" -}}
 {{- if .Values.tls.sealingKeySecretName }}

@@ -54,15 +54,14 @@ spec:
             {{- if $api.backupKeySecretName }}
             - --backup-key=/etc/ashlar/backup/backup.key
             {{- end }}
-          {{- if or $api.javaOptions $api.env }}
           env:
+            {{- include "ashlar.metricsTokenVariable" . | nindent 12 }}
             {{- with $api.javaOptions }}
             - {name: ASHLAR_DAEMON_JAVA_OPTS, value: {{ quote . }}}
             {{- end }}
             {{- with $api.env }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
-          {{- end }}
           ports:
             - {name: https, containerPort: 10881}
             - {name: metrics, containerPort: 9503}

@@ -26,6 +26,7 @@ spec:
         {{- end }}
       env:
         {{- include "ashlar.fieldVariable" (list "POD_NAME" "metadata.name") | nindent 8 }}
+        {{- include "ashlar.metricsTokenVariable" . | nindent 8 }}
         # The heap follows the pod's settings, not the size of the node.
         - {name: ASHLAR_JAVA_OPTS, value: -Xmx128m -XX:+UseSerialGC}
         {{- with .Values.metadata.javaOptions }}

@@ -17,6 +17,10 @@ spec:
   endpoints:
     - port: metrics
       interval: {{ .Values.monitoring.interval }}
+      {{- with include "ashlar.metricsSecret" . }}
+      authorization:
+        credentials: {name: {{ quote . }}, key: token}
+      {{- end }}
       relabelings:
         # A pod's address changes at each restart, but its name does not.
         - {action: replace, sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}

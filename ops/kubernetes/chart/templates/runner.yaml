@@ -40,10 +40,11 @@ spec:
           command: [ashlar, runner]
           args:
             - --metrics=0.0.0.0:9502
-          {{- with .Values.runner.javaOptions }}
           env:
+            {{- include "ashlar.metricsTokenVariable" . | nindent 12 }}
+            {{- with .Values.runner.javaOptions }}
             - {name: ASHLAR_DAEMON_JAVA_OPTS, value: {{ quote . }}}
-          {{- end }}
+            {{- end }}
           ports:
             - {name: metrics, containerPort: 9502}
           {{- include "ashlar.daemonProbes" . | nindent 10 }}

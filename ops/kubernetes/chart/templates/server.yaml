@@ -52,6 +52,7 @@ spec:
       env:
         {{- include "ashlar.fieldVariable" (list "POD_NAME" "metadata.name") | nindent 8 }}
         {{- include "ashlar.fieldVariable" (list "POD_IP" "status.podIP") | nindent 8 }}
+        {{- include "ashlar.metricsTokenVariable" . | nindent 8 }}
         {{- if dig "requests" "memory" "" (.Values.server.resources | default dict) }}
         - name: ASHLAR_MEMORY_MIB
           valueFrom:

@@ -26,10 +26,17 @@ public final class PrometheusExporter implements Exporter {
 
     private static final String RULES = "exporter.yaml";
 
+    private final Optional<String> token;
     private Optional<PrometheusRegistry> collectors = Optional.empty();
 
     /** For {@link java.util.ServiceLoader}. */
-    public PrometheusExporter() {}
+    public PrometheusExporter() {
+        this(Optional.ofNullable(System.getenv("ASHLAR_METRICS_TOKEN")));
+    }
+
+    PrometheusExporter(Optional<String> token) {
+        this.token = token;
+    }
 
     @Override
     public Export serve(
@@ -56,7 +63,7 @@ public final class PrometheusExporter implements Exporter {
                         .inetAddress(address.getAddress())
                         .port(address.getPort())
                         .registry(registry)
-                        .authenticator(new StartGate(started))
+                        .authenticator(new ScrapeGate(started, token))
                         .defaultHandler(new Probes(readiness))
                         .buildAndStart();
         return server::close;

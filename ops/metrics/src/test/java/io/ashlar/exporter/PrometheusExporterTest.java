@@ -16,6 +16,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -153,6 +154,29 @@ class PrometheusExporterTest {
                         .filter(line -> line.startsWith("ashlar_volume_mirrors_missing{"))
                         .count());
         assertHas(lines, "jmx_scrape_error 0.0");
+    }
+
+    @Test
+    void withATokenOnlyTheProbesAreOpen() throws Exception {
+        PrometheusExporter exporter = new PrometheusExporter(Optional.of("secret\n"));
+        try (AutoCloseable _ = exporter.serve(address, metrics::export)) {
+            assertEquals(401, status("/metrics"));
+            assertEquals(401, status("/metrics", "Bearer secre"));
+            assertEquals(200, status("/metrics", "Bearer secret"));
+            assertEquals(200, status("/readyz"));
+        }
+    }
+
+    private int status(String path, String... authorizations) throws Exception {
+        URI uri = URI.create("http://127.0.0.1:" + address.getPort() + path);
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri);
+        for (String value : authorizations) {
+            request.header("Authorization", value);
+        }
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            var discarding = HttpResponse.BodyHandlers.discarding();
+            return client.send(request.build(), discarding).statusCode();
+        }
     }
 
     @Test

@@ -172,6 +172,26 @@ class ChartIT {
     }
 
     @Test
+    void allMetricsNeedTheTokenThatPrometheusSends() {
+        List<JsonNode> objects = render(ALL_FEATURES, ALL_APIS);
+        JsonNode sent = find(objects, "ServiceMonitor", "ashlar").findValue("credentials");
+        JsonNode secret = find(objects, "Secret", sent.get("name").asString());
+        assertTrue(secret.get("data").has(sent.get("key").asString()));
+        List<JsonNode> serving =
+                pods(objects).stream()
+                        .map(pod -> pod.at("/containers/0"))
+                        .filter(container -> container.toString().contains("--metrics="))
+                        .toList();
+        assertEquals(4, serving.size());
+        for (JsonNode container : serving) {
+            assertTrue(container.findValues("secretKeyRef").contains(sent), container::toString);
+        }
+
+        String trusted = render(CLUSTER, ALL_APIS, "--set=trustedNetwork=true").toString();
+        assertFalse(trusted.contains("ashlar-metrics"));
+    }
+
+    @Test
     void theRulesAreTheProjectsAlerts() throws IOException {
         JsonNode alerts = parse(Files.readString(Path.of("metrics", "alerts.yaml"))).getFirst();
         assertFalse(alerts.at("/groups/0/rules").isEmpty());
