@@ -61,6 +61,7 @@ class MirrorLossIT {
         // An interrupted resync does not count the blocks whose replies were lost.
         List<Long> staleMib = logged(killed, "is back, (\\d+)[.\\d]*MiB to copy");
         assertTrue(Collections.max(staleMib) >= CHANGED_MIB, staleMib::toString);
+        assertTrue(Collections.max(staleMib) <= 2 * CHANGED_MIB, staleMib::toString);
         System.out.println(
                 "resync: %d bytes copied after the image, %d after a change of %d MiB"
                         .formatted(missedMost, missedLittle, CHANGED_MIB));
