@@ -1,6 +1,5 @@
 package io.ashlar.ops.volume;
 
-import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -30,10 +29,13 @@ public record MissingDataLabel(MetadataClient cluster, VolumeId id) {
     }
 
     private List<MissingData.Range> missingIn(String name) {
-        FoundSnapshot snapshot =
-                new LabelledSnapshots(cluster)
-                        .get(new SnapshotName(cluster.volume(id).volume().name(), name));
-        return MissingData.ranges(snapshot.labels(), snapshot.row().sizeBytes());
+        String volume = cluster.volume(id).volume().name();
+        List<FoundSnapshot> snapshots = new LabelledSnapshots(cluster).ofVolume(volume);
+        return snapshots.stream()
+                .filter(found -> found.row().name().equals(name))
+                .map(found -> MissingData.ranges(found.labels(), found.row().sizeBytes()))
+                .findFirst()
+                .orElse(List.of());
     }
 
     /** Records all that is missing after the volume's whole content was replaced. */

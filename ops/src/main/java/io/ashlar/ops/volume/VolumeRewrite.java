@@ -440,6 +440,9 @@ public final class VolumeRewrite {
         VolumeView view = view();
         RewriteRow row = unfinished(view).orElseThrow(() -> noRewrite(name));
         try (RewriteAttempt attempt = takeOver(view, row, force)) {
+            if (row.source().kind() == RewriteSource.Kind.REVERT) {
+                new MissingDataLabel(cluster, id).inherit(row.source().name());
+            }
             attempt.end(End.ABANDONED);
         }
         endPartialRestore(view.volume(), UUID.randomUUID()); // no request has restored it
