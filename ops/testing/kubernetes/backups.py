@@ -88,7 +88,7 @@ def delete_controller() -> None:
 @scenario
 def backup_examples(release: Release) -> None:
     run("helm", "template", CHART, "--set=metadata.addresses={peer:10801}", values("s3"),
-        values("allowRestore"))
+        values("allowRestore"), "--set=monitoring.tokenSecretName=own")
     install(release)
     with applications(release) as apps:
         protected, restored = [each for each in blocks("yaml") if each.startswith("apiVersion")]

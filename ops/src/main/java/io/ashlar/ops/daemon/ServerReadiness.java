@@ -75,9 +75,8 @@ final class ServerReadiness implements Readiness {
             return volumes.stream()
                     .filter(this::canCatchUp)
                     .findFirst()
-                    .map(volume ->
-                            "resyncing volume '%s' (volumes out of sync: %d)"
-                                    .formatted(volume, volumes.size()));
+                    // The probes need no token, so they name no volume.
+                    .map(_ -> "resyncing (volumes out of sync: " + volumes.size() + ")");
         } catch (StorageException e) {
             return Optional.of("cannot read the state of the mirrors: " + e.getMessage());
         }

@@ -21,7 +21,7 @@ class ServerReadinessTest {
     private static final ServerId OTHER = new ServerId("s2");
     private static final Optional<String> READY = Optional.empty();
     private static final Optional<String> RESYNCING =
-            Optional.of("resyncing volume 'db' (volumes out of sync: 1)");
+            Optional.of("resyncing (volumes out of sync: 1)");
 
     private final MemoryCluster catalog = new MemoryCluster(() -> 1_000);
     private final ServerReadiness readiness = new ServerReadiness(SELF, catalog);

@@ -73,7 +73,8 @@ class ChartIT {
     }
 
     private static String[] helm(String command, String... options) {
-        return Program.concat(List.of(HELM.toString(), command, CHART.toString()), options);
+        String token = "--set=monitoring.tokenSecretName=ashlar-metrics";
+        return Program.concat(List.of(HELM.toString(), command, CHART.toString(), token), options);
     }
 
     static List<JsonNode> parse(String yaml) {
@@ -187,8 +188,11 @@ class ChartIT {
             assertTrue(container.findValues("secretKeyRef").contains(sent), container::toString);
         }
 
-        String trusted = render(CLUSTER, ALL_APIS, "--set=trustedNetwork=true").toString();
+        String unnamed = "--set=monitoring.tokenSecretName=";
+        String trusted = render(CLUSTER, unnamed, "--set=trustedNetwork=true").toString();
         assertFalse(trusted.contains("ashlar-metrics"));
+        String error = Program.runToFailure(LIMIT, helm("template", CLUSTER, unnamed));
+        assertTrue(error.contains("Set monitoring.tokenSecretName"), error);
     }
 
     @Test
