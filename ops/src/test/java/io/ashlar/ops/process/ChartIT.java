@@ -52,6 +52,7 @@ class ChartIT {
     private static final String DRIVER = "--set=metadata.addresses={m1:10801}";
     private static final String CLUSTER =
             "--set=mode=cluster,metadata.nodes={a,b,c},server.nodes={a,b,c},tls.secretName=ashlar-credentials";
+    private static final String METRICS_TOKEN = "--set=monitoring.tokenSecretName=ashlar-metrics";
     private static final String ALL_FEATURES =
             "--values=" + Path.of("src", "test", "resources", "chart-values.yaml");
     private static final String ALL_APIS =
@@ -73,8 +74,8 @@ class ChartIT {
     }
 
     private static String[] helm(String command, String... options) {
-        String token = "--set=monitoring.tokenSecretName=ashlar-metrics";
-        return Program.concat(List.of(HELM.toString(), command, CHART.toString(), token), options);
+        return Program.concat(
+                List.of(HELM.toString(), command, CHART.toString(), METRICS_TOKEN), options);
     }
 
     static List<JsonNode> parse(String yaml) {
@@ -582,6 +583,7 @@ class ChartIT {
                                 "install",
                                 "ashlar",
                                 CHART.toString(),
+                                METRICS_TOKEN,
                                 "--dry-run=client"),
                         options);
         String printed = Program.run(LIMIT, command);
