@@ -134,8 +134,15 @@ class PrometheusIT {
         prometheus.awaitFiring("both are back");
     }
 
+    /** Creates a volume that does not fire {@code AshlarProtectionMissing}. */
+    private static void createWithoutBackups(
+            LocalCluster cluster, String name, String size, String... options) {
+        cluster.createVolume(name, size, options);
+        cluster.ashlar("volume", "label", name, "backup=none");
+    }
+
     private static void fillTheDevices(LocalCluster cluster, Prometheus prometheus) {
-        cluster.createVolume("ballast", "96MiB");
+        createWithoutBackups(cluster, "ballast", "96MiB");
         String ballast = cluster.uri("server-2", "ballast");
         try (Program fill = Program.start(List.of("/usr/bin/python3", "-c", FILL, ballast))) {
             prometheus.awaitEventuallyFiring(
@@ -222,7 +229,7 @@ class PrometheusIT {
     private static String volumeOfOneMirror(LocalCluster cluster, String notAt) {
         for (int i = 1; ; i++) {
             String name = "single-" + i;
-            cluster.createVolume(name, "1MiB", "--mirrors", "1");
+            createWithoutBackups(cluster, name, "1MiB", "--mirrors", "1");
             String server = cluster.volume(name).mirrors().getFirst().server();
             if (!server.equals(notAt)) {
                 return server;
