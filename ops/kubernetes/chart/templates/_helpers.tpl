@@ -77,6 +77,11 @@ ashlar-credentials
 {{- end }}
 {{- end }}
 
+{{/* Empty without access to the cluster, as in 'helm template'. With it, even an empty list is found. */}}
+{{- define "ashlar.seesCluster" -}}
+{{- if lookup "v1" "ConfigMap" .Release.Namespace "" }}true{{ end }}
+{{- end }}
+
 {{/* The name of the Secret with the token that opens the metrics; empty if they are open to all. */}}
 {{- define "ashlar.metricsSecret" -}}
 {{- if .Values.monitoring.tokenSecretName }}

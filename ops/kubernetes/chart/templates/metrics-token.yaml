@@ -1,8 +1,7 @@
 {{- $name := "ashlar-metrics" }}
 {{- $serves := or (eq .Values.mode "cluster") (include "ashlar.hasRunners" .) (.Values.api).enabled }}
 {{- if and $serves (eq $name (include "ashlar.metricsSecret" .)) }}
-{{- /* With a cluster, even an empty list is found. */}}
-{{- if not (or .Values.monitoring.tokenSecretName (lookup "v1" "ConfigMap" .Release.Namespace "")) }}
+{{- if not (or .Values.monitoring.tokenSecretName (include "ashlar.seesCluster" .)) }}
   {{- fail (printf "without access to the cluster, as in 'helm template', the chart cannot see the token for the metrics. Set monitoring.tokenSecretName to a Secret of your own with the key 'token', or to %s for a new token" $name) }}
 {{- end }}
 {{- $known := lookup "v1" "Secret" .Release.Namespace $name -}}

@@ -11,8 +11,7 @@ This file renders nothing, and 'lookup' finds nothing in 'helm template'.
   {{- $consent = printf "%s,tls.secretName=%s" $consent $generated }}
 {{- end }}
 
-{{- /* With a cluster, even an empty list is found. */}}
-{{- if and $tls (not $values.tls.secretName) (not (lookup "v1" "ConfigMap" $namespace "")) }}
+{{- if and $tls (not $values.tls.secretName) (not (include "ashlar.seesCluster" .)) }}
   {{- fail (printf "without access to the cluster, as in 'helm template', the chart cannot see whether a running release has TLS, or which keys. Set tls.secretName to a Secret of your own, or to %s for new keys. For a release without TLS, set trustedNetwork=true" $generated) }}
 {{- end }}
 
