@@ -9,12 +9,9 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentRow;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * Checks both sides of P5 with a power cut of all servers, some time after a volume was flushed. A
@@ -26,15 +23,13 @@ final class P5SitePowerCut {
     private static final String MISSED = "P5 loss is told";
     private static final String NEEDLESS = "P5 no needless report";
 
-    private static final long REQUEST_BOUND = Nanos.seconds(30);
-    private static final int ATTEMPTS = 4;
-
     /** Above the stamps of all clients and of the origin. */
     private static final long FIRST_STAMP = 1L << 61;
 
     private final World world;
     private final SeededRandom rng;
     private final Volume volume;
+    private final RequestDriver driver;
 
     /** The last acknowledged stamp at each offset. */
     private final Map<Long, Long> written = new HashMap<>();
@@ -45,6 +40,7 @@ final class P5SitePowerCut {
         this.world = world;
         this.rng = new SeededRandom(world.seed() ^ 0x1D1E);
         this.volume = rng.pick(world.volumes());
+        this.driver = new RequestDriver(world, volume.name() + " is not served around a power cut");
     }
 
     void check() {
@@ -86,7 +82,7 @@ final class P5SitePowerCut {
         // The second flush follows any move of the lease that this client has caused.
         for (int i = 0; i < 2; i++) {
             boolean _ = reportsLoss(client);
-            pass(Nanos.seconds(2));
+            driver.pass(Nanos.seconds(2));
         }
         volume.extents().stream()
                 .map(world::row)
@@ -112,7 +108,7 @@ final class P5SitePowerCut {
         world.servers().forEach(Server::crash);
         world.servers().forEach(Server::start);
         AttachedVolume client = attach();
-        pass(Nanos.seconds(2));
+        driver.pass(Nanos.seconds(2));
         world.downgraded(false);
         return client;
     }
@@ -121,7 +117,7 @@ final class P5SitePowerCut {
         for (long left = rng.oneIn(2) ? 1 : rng.between(2, 4); left > 0; left--) {
             long offset = rng.below(world.setup().extents()) * world.setup().extentBytes();
             byte[] data = Content.data(++stamp, Content.UNITS_PER_BLOCK);
-            this.<Done>await(reply -> client.write(offset, data, false, reply));
+            driver.<Done>await(reply -> client.write(offset, data, false, reply));
             written.put(offset, stamp);
         }
     }
@@ -130,14 +126,14 @@ final class P5SitePowerCut {
         return written.entrySet().stream()
                 .anyMatch(write ->
                         Content.stamp(
-                                        this.<byte[]>await(reply ->
+                                        driver.<byte[]>await(reply ->
                                                 client.read(write.getKey(), Blocks.SIZE, reply)),
                                         0)
                                 != write.getValue());
     }
 
     private boolean reportsLoss(AttachedVolume client) {
-        return this.<Boolean>await(reply ->
+        return driver.<Boolean>await(reply ->
                 client.flush(
                         Reply.of(
                                 _ -> reply.done(false),
@@ -151,37 +147,15 @@ final class P5SitePowerCut {
     }
 
     private AttachedVolume attach() {
-        pass(Nanos.millis(500));
+        driver.pass(Nanos.millis(500));
         Answer.Volume found =
                 (Answer.Volume) world.metadata().catalog().ask(new Query.ReadVolume(volume.id()));
-        return await(reply ->
+        return driver.await(reply ->
                 rng.pick(world.servers())
                         .process()
                         .orElseThrow()
                         .frontEnd()
                         .leases()
                         .attach(found.view(), 0, reply));
-    }
-
-    private <T> T await(Consumer<Reply<T>> request) {
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            List<Optional<T>> answers = new ArrayList<>();
-            request.accept(
-                    Reply.of(
-                            result -> answers.add(Optional.of(result)),
-                            (_, _) -> answers.add(Optional.empty())));
-            long until = world.eventQueue().now() + REQUEST_BOUND;
-            while (answers.isEmpty() && world.eventQueue().now() < until) {
-                pass(Nanos.millis(5));
-            }
-            if (!answers.isEmpty() && answers.getFirst().isPresent()) {
-                return answers.getFirst().get();
-            }
-        }
-        throw new Violation("liveness", volume.name() + " is not served around a power cut");
-    }
-
-    private void pass(long nanos) {
-        world.eventQueue().runUntil(world.eventQueue().now() + nanos);
     }
 }
