@@ -66,6 +66,17 @@ def write_without_free_memory(stage: Stage, do: Shell) -> None:
     stage.say("it writes four times as much as its available memory")
 
 
+def owners(stage: Stage) -> list[str]:
+    """Returns the exports of the volume's owners."""
+    shown = json.loads(ashlar(stage, "volume", "show", "db", "-o", "json"))
+    return [row["export"] for row in shown["publications"] if row.get("ownerSince")]
+
+
+def expect_owners(stage: Stage, when: str, *wanted: str) -> None:
+    if (found := owners(stage)) != list(wanted):
+        raise Failed(f"{when}, the owners have {found}, and not {wanted}")
+
+
 def documented_lines() -> list[str]:
     """Returns the command that mounts, its output, the command that unmounts, and its output."""
     block = page_blocks("Mount a volume", {}, PAGE)[0]
@@ -106,7 +117,9 @@ def host_mount(stage: Stage) -> None:
     with writing_host(stage) as (machine, do):
         do("systemctl stop writer && echo saved >/srv/db/last-write")
         expect(do, mount, mounted)
+        expect_owners(stage, "after a repeated mount", "db:1")
         check_kernel_log(machine.shut_down())
+        expect_owners(stage, "after a shutdown")
         machine.boot()
         do("until mountpoint -q /srv/db; do sleep 1; done && grep saved /srv/db/last-write")
         stage.say(f"after a reboot, all {do('verify_files')} synced files are right")
@@ -115,7 +128,29 @@ def host_mount(stage: Stage) -> None:
         expect(do, unmount, unmounted)
         do(f"cmp /etc/fstab /etc/fstab.before && ! systemctl is-enabled {UNIT}"
            " && ! test -e /etc/ashlar/attach-db.conf && ! test -e /sys/block/nbd0/backend")
+        expect_owners(stage, "after an unmount")
         stage.say("a busy mount stays, and an idle one is removed with its configuration")
+
+
+@scenario("--secure", slow=True)
+def host_owner(stage: Stage) -> None:
+    """a host owns its mounted volume. It keeps its grant when the unit restarts, takes the volume
+    again after a power cut, and does not after it was fenced"""
+    with writing_host(stage) as (machine, do):
+        do(f"systemctl restart {UNIT} && await_writes && systemctl stop writer && sync")
+        expect_owners(stage, "after a restart of the unit", "db:1")
+
+        machine.close()
+        machine.boot()
+        do("until mountpoint -q /srv/db; do sleep 1; done && dmesg -C")
+        expect_owners(stage, "after a power cut", "db:2")
+        stage.say(f"after a power cut, all {do('verify_files')} synced files are right")
+
+        ashlar(stage, "release", "db", "--yes")
+        do(f"systemctl restart --no-block {UNIT} && until journalctl -b -u {UNIT}"
+           " | grep -q 'no server serves.*not published any more'; do sleep 1; done")
+        expect_owners(stage, "after a release")
+        stage.say("the fenced host does not take the volume again")
 
 
 @scenario("--secure", slow=True)

@@ -12,6 +12,7 @@ import io.ashlar.dataplane.nbd.protocol.Handshake;
 import io.ashlar.dataplane.nbd.protocol.HandshakeEffect;
 import io.ashlar.dataplane.nbd.protocol.HandshakeInput;
 import io.ashlar.dataplane.nbd.protocol.HandshakeReader;
+import io.ashlar.dataplane.nbd.protocol.OwnerRequest;
 import io.ashlar.dataplane.nbd.protocol.Session;
 import io.ashlar.dataplane.nbd.protocol.SourceOffer;
 import io.ashlar.dataplane.nbd.protocol.TlsMode;
@@ -187,6 +188,23 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
                 }
             }
             case HandshakeEffect.AttachExport(String name) -> attach(name);
+            case HandshakeEffect.TakeVolume(OwnerRequest request) -> {
+                clientWaits();
+                service.directory()
+                        .take(
+                                request.export(),
+                                request.opener(),
+                                request.shared(),
+                                answer(HandshakeInput.OwnerChanged::new));
+            }
+            case HandshakeEffect.ReleaseVolume(OwnerRequest request) -> {
+                clientWaits();
+                service.directory()
+                        .release(
+                                request.export(),
+                                request.opener(),
+                                answer(HandshakeInput.OwnerChanged::new));
+            }
             case HandshakeEffect.StartTls() -> startTls();
             case HandshakeEffect.BeginTransmission(Session session) -> transmit(session);
             case HandshakeEffect.Close(String reason) -> close(reason);

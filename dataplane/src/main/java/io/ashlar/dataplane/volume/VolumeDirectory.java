@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.volume;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.Opener;
 import io.ashlar.common.id.VolumeId;
 import java.util.List;
 import java.util.UUID;
@@ -28,6 +29,23 @@ public interface VolumeDirectory {
      */
     default void endLossReports(String name, Reply<ExportInfo> reply) {
         find(name, reply);
+    }
+
+    /**
+     * Makes an opener the owner of a volume (protocol.md, "Owners"), and replies with the export
+     * that it must attach. That is the volume's name if owners are not recorded. Fails with {@code
+     * IN_USE} if another client has the volume.
+     */
+    default void take(String volume, Opener opener, boolean shared, Reply<String> export) {
+        export.done(volume);
+    }
+
+    /**
+     * Ends the publication that an export names, if this opener owns it. Replies with the volume's
+     * name.
+     */
+    default void release(String export, Opener opener, Reply<String> volume) {
+        volume.done(export);
     }
 
     /**

@@ -10,6 +10,7 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.Opener;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
@@ -189,6 +190,15 @@ public sealed interface Command {
      *     revoking a later publication for the same node; 0 matches any number
      */
     record UnpublishVolume(String volume, String node, long number) implements Command {}
+
+    /**
+     * Publishes a volume to an opener, and ends the publications of the openers that it succeeds.
+     * It is refused with {@code IN_USE} if the volume is published to another, and with {@code
+     * CONFLICT} while clients without a publication are attached. Answered with {@code Volume}.
+     *
+     * @param shared as for {@link PublishVolume}
+     */
+    record TakeVolume(VolumeId volume, Opener opener, boolean shared) implements Command {}
 
     /**
      * Deletes a volume. Its servers delete its mirrors once the cluster's undelete period has

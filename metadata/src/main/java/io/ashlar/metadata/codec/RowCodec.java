@@ -1,10 +1,12 @@
 package io.ashlar.metadata.codec;
 
 import io.ashlar.metadata.model.ExtentCuts;
+import io.ashlar.metadata.model.Owner;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.proto.Rows;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /** Encodes and decodes the parts of rows that {@link RecordMapper} cannot convert by name. */
@@ -14,6 +16,11 @@ final class RowCodec {
     private static final class Snapshots {
         static final Conversion BY_NAME =
                 RecordMapper.message(SnapshotRow.class, Rows.SnapshotRow.class);
+    }
+
+    /** Likewise for owners. */
+    private static final class Owners {
+        static final Conversion BY_NAME = RecordMapper.message(Owner.class, Rows.Owner.class);
     }
 
     private RowCodec() {}
@@ -31,17 +38,25 @@ final class RowCodec {
 
     /** The accessor {@code node()} would omit the suffix of the stored name. */
     static Rows.Publication encode(Publications.Publication row) {
-        return Rows.Publication.newBuilder()
-                .setNumber(row.number())
-                .setNode(row.storedNode())
-                .setReadOnly(row.readOnly())
-                .setShared(row.shared())
-                .build();
+        Rows.Publication.Builder encoded =
+                Rows.Publication.newBuilder()
+                        .setNumber(row.number())
+                        .setNode(row.storedNode())
+                        .setReadOnly(row.readOnly())
+                        .setShared(row.shared());
+        row.owner().ifPresent(owner -> encoded.setOwner((Rows.Owner) Owners.BY_NAME.encode(owner)));
+        return encoded.build();
     }
 
     static Publications.Publication decode(Rows.Publication p) {
         return new Publications.Publication(
-                p.getNumber(), p.getNode(), p.getReadOnly(), p.getShared());
+                p.getNumber(),
+                p.getNode(),
+                p.getReadOnly(),
+                p.getShared(),
+                p.hasOwner()
+                        ? Optional.of((Owner) Owners.BY_NAME.decode(p.getOwner()))
+                        : Optional.empty());
     }
 
     /** An abridged row has its first point, and the number of the others. */

@@ -127,6 +127,9 @@ final class EventLevels {
     }
 
     private static int of(Publications next) {
+        if (!next.ownedBy(_ -> true).isEmpty()) {
+            return V0_4_0;
+        }
         if (next.recordsAuthentication()) {
             return 11;
         }

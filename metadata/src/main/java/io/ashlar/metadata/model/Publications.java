@@ -1,10 +1,12 @@
 package io.ashlar.metadata.model;
 
 import io.ashlar.common.id.NodeNqn;
+import io.ashlar.common.id.Opener;
 import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.common.id.SubsystemNqn;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -28,8 +30,19 @@ public record Publications(long changes, List<Publication> rows) {
      *
      * @param number the id that the node's clients present when they attach; it is never reused
      * @param shared whether other nodes may use the volume at the same time
+     * @param owner empty if an operator or a platform has made the publication
      */
-    public record Publication(long number, String node, boolean readOnly, boolean shared) {
+    public record Publication(
+            long number, String node, boolean readOnly, boolean shared, Optional<Owner> owner) {
+        /** Says that it keeps others from a volume, and how to end that. */
+        public String obstacle(String volume) {
+            return owner.map(holder ->
+                            "volume '%s' is in use by %s: detach it there, or run 'ashlar release %1$s'"
+                                    .formatted(volume, holder.description()))
+                    .orElse(
+                            "volume '%s' is published to node '%s'; run 'ashlar volume unpublish' first"
+                                    .formatted(volume, node()));
+        }
 
         /** Returns the node's name. The stored name can have a suffix, which this omits. */
         @Override
@@ -60,7 +73,7 @@ public record Publications(long changes, List<Publication> rows) {
         private Publication withAuthentication(boolean required, long changes) {
             long next = required ? changes : number;
             StoredNode stored = new StoredNode(node(), StoredNode.of(this).subsystem(), required);
-            return new Publication(next, stored.text(next), readOnly, shared);
+            return new Publication(next, stored.text(next), readOnly, shared, owner);
         }
     }
 
@@ -84,6 +97,18 @@ public record Publications(long changes, List<Publication> rows) {
         return rows.stream().filter(row -> isHost(row.node())).toList();
     }
 
+    /** Returns the publications whose owners pass a test. */
+    public List<Publication> ownedBy(Predicate<Opener> test) {
+        return rows.stream()
+                .filter(row -> row.owner().map(Owner::opener).filter(test).isPresent())
+                .toList();
+    }
+
+    /** Says which publication keeps others from a volume, if there is one. */
+    public Optional<String> obstacle(String volume) {
+        return rows.stream().findFirst().map(row -> row.obstacle(volume));
+    }
+
     /** Returns the publication of a node, if it has one. */
     public Optional<Publication> of(String node) {
         return rows.stream().filter(row -> row.node().equals(node)).findFirst();
@@ -96,7 +121,15 @@ public record Publications(long changes, List<Publication> rows) {
 
     /** Returns a copy with a new publication. */
     public Publications with(String node, boolean readOnly, boolean shared) {
-        Publication added = new Publication(changes + 1, node, readOnly, shared);
+        return with(new Publication(changes + 1, node, readOnly, shared, Optional.empty()));
+    }
+
+    /** Returns a copy with a new owner. */
+    public Publications with(Owner owner, boolean shared) {
+        return with(new Publication(changes + 1, owner.node(), false, shared, Optional.of(owner)));
+    }
+
+    private Publications with(Publication added) {
         return new Publications(
                 changes + 1, Stream.concat(rows.stream(), Stream.of(added)).toList());
     }

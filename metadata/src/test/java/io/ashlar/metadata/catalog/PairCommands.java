@@ -9,6 +9,7 @@ import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.Opener;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
@@ -120,6 +121,7 @@ final class PairCommands {
                 new Command.PublishVolume(name, "host", false, false),
                 new Command.PublishVolume(name, "host", true, true),
                 new Command.UnpublishVolume(name, "", 0),
+                new Command.TakeVolume(id, new Opener("web", ID, ID, "nbd0", ID), false),
                 new Command.PublishVolume(name, "host", false, true, Optional.empty(), true),
                 new Command.RenameVolume(name, "renamed", true),
                 new Command.SetLabels(name, Map.of("team", "a"), Set.of(RewriteRow.LABEL)),

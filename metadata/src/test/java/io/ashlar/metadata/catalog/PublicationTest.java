@@ -18,6 +18,7 @@ import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.VolumeRow;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +44,8 @@ class PublicationTest extends CatalogFixture {
     @Test
     void oneNodeHasItAloneAndEachTimeUnderAnotherNumber() {
         Publications first = publications(publish("a", false));
-        assertEquals(List.of(new Publication(1, "a", false, false)), first.rows());
+        assertEquals(
+                List.of(new Publication(1, "a", false, false, Optional.empty())), first.rows());
         assertEquals(first, publications(publish("a", false)), "the same again");
         assertEquals(ErrorCode.IN_USE, refusal(publish("b", false)));
         assertEquals(ErrorCode.IN_USE, refusal(publish("b", true)));

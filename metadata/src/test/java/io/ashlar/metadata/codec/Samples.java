@@ -11,6 +11,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.KnownIds;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.Opener;
 import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
@@ -82,6 +83,7 @@ import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.OverrideRecord;
+import io.ashlar.metadata.model.Owner;
 import io.ashlar.metadata.model.PathCondition;
 import io.ashlar.metadata.model.PrefixUsage;
 import io.ashlar.metadata.model.ProbeReport;
@@ -450,6 +452,8 @@ public final class Samples {
                     new Recurrence(new Period(86_400), 9000),
                     new BackupTask("/store", "/key", new BackupTask.Keep(1, 2, 3, 4, 5)),
                     Optional.of(new Period(604_800)));
+    private static final Opener OPENER =
+            new Opener("web", new UUID(1, 2), new UUID(3, 4), "nbd0", new UUID(5, 6));
     private static final SnapshotLabels SNAPSHOT_LABELS =
             new SnapshotLabels(new SnapshotKey(VOLUME, new SnapshotId(9)), LABELS);
     private static final StoreRow STORE =
@@ -798,7 +802,9 @@ public final class Samples {
                 new Event.TokenRenewed(320, 5),
                 new Event.VersionRaised(17),
                 new Event.StoreSet(STORE.withKitConfirmed(true)),
-                new Event.VerificationChanged(VERIFICATION, true));
+                new Event.VerificationChanged(VERIFICATION, true),
+                new Event.VolumePublished(
+                        VOLUME, Publications.NONE.with(new Owner(OPENER, 5), true)));
     }
 
     static List<Command> commands() {
@@ -1073,7 +1079,8 @@ public final class Samples {
                 new Command.RemoveSource(VOLUME),
                 new Command.RenewToken("ci", true),
                 new Command.FinalizeUpgrade(true),
-                new Command.ChangeVerification(VERIFICATION));
+                new Command.ChangeVerification(VERIFICATION),
+                new Command.TakeVolume(VOLUME, OPENER, true));
     }
 
     private static final ServerReport REPORT =

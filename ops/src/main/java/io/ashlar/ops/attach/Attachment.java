@@ -298,6 +298,16 @@ public final class Attachment implements AutoCloseable {
     }
 
     /**
+     * Returns the export with which a device is attached to a volume. The kernel thus remembers the
+     * grant of an owner.
+     */
+    public static Optional<String> exportOf(NbdDevice device, String volume) {
+        return living(device)
+                ? device.identity().flatMap(identity -> DeviceSettings.exportIn(identity, volume))
+                : Optional.empty();
+    }
+
+    /**
      * Flushes and detaches a device, no matter which process attached it.
      *
      * @param evenInUse whether to skip the flush and detach even a mounted device, which loses its

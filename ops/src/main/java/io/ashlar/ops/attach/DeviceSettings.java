@@ -2,6 +2,8 @@ package io.ashlar.ops.attach;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The configuration of a kernel NBD device.
@@ -23,5 +25,13 @@ record DeviceSettings(
      */
     static String identity(String export, Optional<Long> volumeId) {
         return "ashlar:" + export + volumeId.map(id -> ":" + id).orElse("");
+    }
+
+    /** Returns the export in an identity, if that is the volume or one of its publications. */
+    static Optional<String> exportIn(String identity, String volume) {
+        Matcher parts =
+                Pattern.compile("ashlar:(" + Pattern.quote(volume) + "(?::\\d+)?):\\d+")
+                        .matcher(identity);
+        return parts.matches() ? Optional.of(parts.group(1)) : Optional.empty();
     }
 }

@@ -7,6 +7,7 @@ import io.ashlar.dataplane.nbd.protocol.ExportReply;
 import io.ashlar.dataplane.nbd.protocol.Magic;
 import io.ashlar.dataplane.nbd.protocol.OptionCode;
 import io.ashlar.dataplane.nbd.protocol.OptionReply;
+import io.ashlar.dataplane.nbd.protocol.OwnerRequest;
 import io.ashlar.dataplane.nbd.protocol.SourceOffer;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -172,6 +173,29 @@ record NbdHandshake(Transport wire) {
         if (reply.kind != OptionReply.ACK) {
             throw refused(offer.volume().toString(), reply.kind, reply.payload);
         }
+    }
+
+    /**
+     * Sends TAKE or RELEASE, and returns the export to use from now on.
+     *
+     * @throws StorageException {@code IN_USE} if every server would refuse it
+     */
+    String changeOwner(int option, OwnerRequest request) {
+        Reply reply = ask(option, request.encode());
+        if (reply.kind == OptionReply.ERR_UNSUP) {
+            return request.export();
+        } // a server of 0.3.0, or of another product
+        if (reply.kind == OptionReply.ERR_POLICY) {
+            throw new StorageException(
+                    ErrorCode.IN_USE, StandardCharsets.UTF_8.decode(reply.payload).toString());
+        }
+        if (reply.kind != OptionReply.SERVER || reply.payload.remaining() <= Integer.BYTES) {
+            throw refused(request.export(), reply.kind, reply.payload);
+        }
+        if (reply(option).kind != OptionReply.ACK) {
+            throw protocolError("the server has not confirmed the export");
+        }
+        return StandardCharsets.UTF_8.decode(reply.payload.position(Integer.BYTES)).toString();
     }
 
     /** Declares that this connection's client has no earlier writes. */

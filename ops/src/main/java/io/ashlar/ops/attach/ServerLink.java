@@ -77,7 +77,12 @@ record ServerLink(
                 failures.add(e.getMessage());
             }
         }
-        throw new StorageException(
+        throw notServed(volume, failures);
+    }
+
+    /** Returns the error after all servers have failed. */
+    static StorageException notServed(String volume, List<String> failures) {
+        return new StorageException(
                 ErrorCode.UNAVAILABLE,
                 "no server serves volume '%s' to this machine: %s"
                         .formatted(volume, String.join("; ", failures)));

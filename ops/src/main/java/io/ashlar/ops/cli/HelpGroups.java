@@ -17,7 +17,9 @@ final class HelpGroups {
     private static final List<Group> GROUPS =
             List.of(
                     new Group("Get started", "dev init join login logout config completion"),
-                    new Group("Use volumes", "volume mount unmount attach detach host-key bench"),
+                    new Group(
+                            "Use volumes",
+                            "volume mount unmount attach detach release host-key bench"),
                     new Group(
                             "Protect data",
                             "snapshot store backup source replication remote rewrite hold"),

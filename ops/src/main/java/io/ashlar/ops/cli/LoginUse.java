@@ -21,7 +21,7 @@ enum LoginUse {
     private static final String FOR_ALL_TOKENS =
             String.join(
                     "|",
-                    "events|df|top|names|job (list|cancel)|replication (list|show)|store list",
+                    "events|df|top|names|release|job (list|cancel)|replication (list|show)|store list",
                     "volume (create|clone|list|show|etag|grow|set|rename|label|flatten|reconnect)",
                     "volume (handover|(un)?publish|(un)?delete|purge|(un)?protect)",
                     "snapshot (create|list|label|clone|mark|revert|delete|schedules?|unschedule)",

@@ -41,6 +41,7 @@ import io.ashlar.ops.replication.cli.RemoteCommands;
 import io.ashlar.ops.replication.cli.ReplicationCommands;
 import io.ashlar.ops.snapshot.cli.HoldCommands;
 import io.ashlar.ops.snapshot.cli.SnapshotCommands;
+import io.ashlar.ops.volume.cli.ReleaseCommand;
 import io.ashlar.ops.volume.cli.SettingsCommand;
 import io.ashlar.ops.volume.cli.VolumeCommands;
 import java.io.PrintWriter;
@@ -101,6 +102,7 @@ final class Subcommands {
         all.put("unmount", () -> new UnmountCommand(session));
         all.put("attach", () -> new AttachCommand(session));
         all.put("detach", () -> new DetachCommand(session));
+        all.put("release", () -> new ReleaseCommand(session, Confirmation.onTerminal()));
         all.put("server", () -> new ServerCommand(session));
         all.put("cluster", () -> new ClusterCommands(session));
         all.put("status", () -> new StatusCommand(session));

@@ -47,16 +47,27 @@ public record Mounts(Function<Path, Optional<NbdDevice>> configuredDevice) {
      * Mounts a volume now and at each boot.
      *
      * @param options the lines of a new configuration file, except for the device
+     * @param probe opens an export at any server, and closes it again
      */
     public MountReport add(
-            ServedExport export, Path directory, List<String> options, Formatting formatting) {
-        return locked(() -> mount(export, resolved(directory), options, formatting));
+            String volume,
+            Path directory,
+            List<String> options,
+            Function<String, ServedExport> probe,
+            Function<ServedExport, Formatting> formatting) {
+        if (!Files.exists(config(volume))) {
+            var _ = probe.apply(volume); // refuses an unknown volume, or one that has an owner
+        }
+        return locked(() -> mount(volume, resolved(directory), options, probe, formatting));
     }
 
     private MountReport mount(
-            ServedExport export, Path directory, List<String> options, Formatting formatting)
+            String volume,
+            Path directory,
+            List<String> options,
+            Function<String, ServedExport> probe,
+            Function<ServedExport, Formatting> formatting)
             throws IOException {
-        String volume = export.name();
         Path config = config(volume);
         boolean listed = fstab().mounts(volume, directory);
         if (!listed) {
@@ -81,12 +92,17 @@ public record Mounts(Function<Path, Optional<NbdDevice>> configuredDevice) {
                                         ErrorCode.INVALID, config + " names no device"));
         AttachUnit unit = AttachUnit.of(volume);
         unit.start();
-        if (!export.isAttachedTo(device)) {
-            throw unit.failure(ErrorCode.CONFLICT, "has not attached this volume to " + device);
-        }
+        ServedExport export =
+                Attachment.exportOf(device, volume)
+                        .map(probe)
+                        .filter(served -> served.isAttachedTo(device))
+                        .orElseThrow(() ->
+                                unit.failure(
+                                        ErrorCode.CONFLICT,
+                                        "has not attached this volume to " + device));
         String type;
         try {
-            type = formatting.prepare(Path.of(device.toString()));
+            type = formatting.apply(export).prepare(Path.of(device.toString()));
         } catch (StorageException e) {
             if (created) {
                 unmount(volume);
@@ -133,6 +149,7 @@ public record Mounts(Function<Path, Optional<NbdDevice>> configuredDevice) {
                     "volume '%s' is already attached: run 'ashlar detach %s' first"
                             .formatted(volume, attached.get()));
         }
+
         if (!Files.exists(Path.of("/sys/module/nbd"))) {
             new Tool("modprobe", "kmod").run("nbd");
         }

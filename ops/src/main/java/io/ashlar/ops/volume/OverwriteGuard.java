@@ -4,7 +4,6 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.time.Polling;
 import io.ashlar.metadata.model.Holder;
-import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.ServerReport;
@@ -66,16 +65,11 @@ record OverwriteGuard(ClusterAccess cluster, VolumeRow volume, Consumer<String> 
      * keeps the lease even while it is idle.
      */
     private VolumeView requireUnpublished(VolumeView view) {
-        Optional<String> rewriting = RewriteRow.refusal(view.volume());
-        if (rewriting.isPresent()) {
-            throw new StorageException(ErrorCode.IN_USE, rewriting.get());
-        }
-        List<Publication> publications = view.volume().publications().rows();
-        if (!publications.isEmpty()) {
-            throw new StorageException(
-                    ErrorCode.IN_USE,
-                    "volume '%s' is published to node '%s'; run 'ashlar volume unpublish' first"
-                            .formatted(volume.name(), publications.getFirst().node()));
+        Optional<String> obstacle =
+                RewriteRow.refusal(view.volume())
+                        .or(() -> view.volume().publications().obstacle(volume.name()));
+        if (obstacle.isPresent()) {
+            throw new StorageException(ErrorCode.IN_USE, obstacle.get());
         }
         return view;
     }

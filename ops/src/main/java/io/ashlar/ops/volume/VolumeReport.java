@@ -21,6 +21,7 @@ import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.report.NbdUris;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.TextTable;
+import io.ashlar.ops.report.Times;
 import io.ashlar.ops.snapshot.SnapshotsReport;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -83,8 +84,13 @@ public record VolumeReport(
         List<String> formerNames)
         implements Report {
 
-    /** A node that may use the volume, and the NBD export name that it attaches. */
-    public record Publication(String node, String export, boolean readOnly) {}
+    /**
+     * A node that may use the volume, and the NBD export name that it attaches.
+     *
+     * @param ownerSince when it took the volume, if it is an owner
+     */
+    public record Publication(
+            String node, String export, boolean readOnly, Optional<String> ownerSince) {}
 
     /**
      * A schedule that backs up this volume.
@@ -248,7 +254,8 @@ public record VolumeReport(
                                 new Publication(
                                         row.node(),
                                         new PublishedName(volume.name(), row.number()).toString(),
-                                        row.readOnly()))
+                                        row.readOnly(),
+                                        row.owner().map(owner -> Times.utc(owner.sinceMillis()))))
                         .toList(),
                 volume.blockBytes(),
                 hosts,
@@ -392,9 +399,13 @@ public record VolumeReport(
         if (publications.isEmpty()) {
             return "";
         }
-        TextTable table = new TextTable("NODE", "EXPORT", "ACCESS");
-        publications.forEach(
-                row -> table.row(row.node, row.export, row.readOnly ? "read-only" : "read-write"));
+        TextTable table = new TextTable("NODE", "EXPORT", "ACCESS", "OWNER SINCE");
+        publications.forEach(row ->
+                table.row(
+                        row.node,
+                        row.export,
+                        row.readOnly ? "read-only" : "read-write",
+                        row.ownerSince.orElse("-")));
         return "\n\npublished to\n" + table;
     }
 

@@ -42,6 +42,7 @@ class CatalogCommandsTest {
             volume rename: RenameVolume
             volume set: ConfigureVolume SetLabels ChangeSettings
             volume unpublish: UnpublishVolume
+            release: UnpublishVolume
             snapshot clone: CloneSnapshot DeleteVolume
             snapshot create: PlanSnapshots DeleteSnapshot
             snapshot delete: DeleteSnapshot
@@ -116,6 +117,7 @@ class CatalogCommandsTest {
             api: OnBehalf IfMatch RecordRequest StartOperation UpdateOperation ServePeer ReportPeriod
             csi: CreateVolume CloneSnapshot GrowVolume ConfigureVolume DeleteVolume PublishVolume UnpublishVolume PlanSnapshots DeleteSnapshot
             csi-failover: UnpublishVolume
+            attach: TakeVolume UnpublishVolume
             """;
 
     /** These submit no catalog command, although the servers that they use or start may. */
@@ -128,7 +130,7 @@ class CatalogCommandsTest {
             notify list, store kit, store list, store rewind, store show, login, logout, support-bundle,
             backup claims, backup delete, backup list, backup prune, backup release,
             backup schedules, backup tables, rewrite list, hold list, job list,
-            bench, attach, detach, server list, status, explain, doctor, events, top, df, console,
+            bench, detach, server list, status, explain, doctor, events, top, df, console,
             device adopt, device describe, device export, device grow, device inspect, device replace,
             device verify, balance, token list, metadata add, metadata check, metadata export,
             metadata import, metadata override, metadata readdress, metadata rebuild,

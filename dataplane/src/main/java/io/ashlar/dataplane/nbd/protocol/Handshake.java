@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.nbd.protocol;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.PublishedName;
 import io.ashlar.dataplane.nbd.protocol.HandshakeEffect.AttachExport;
 import io.ashlar.dataplane.nbd.protocol.HandshakeEffect.BeginTransmission;
 import io.ashlar.dataplane.nbd.protocol.HandshakeEffect.Close;
@@ -120,6 +121,7 @@ public final class Handshake {
             case HandshakeInput.Listed(List<ExportInfo> exports) -> listed(exports);
             case HandshakeInput.Found(ExportInfo export) -> found(export);
             case HandshakeInput.Attached(ExportInfo export) -> attached(export);
+            case HandshakeInput.OwnerChanged(String export) -> ownerChanged(export);
             case HandshakeInput.Failed(ErrorCode code, String message) -> failed(code, message);
             case HandshakeInput.ShuttingDown _ -> shuttingDown();
         };
@@ -158,6 +160,8 @@ public final class Handshake {
                     data.length > 0 ? takesNoData(code, "NEW_CLIENT") : newClient();
             case OptionCode.CLIENTS_ENDED -> whole ? clientsEnded(data) : tooBig(code);
             case OptionCode.SERVE_SOURCE -> serveSource(data);
+            case OptionCode.TAKE, OptionCode.RELEASE ->
+                    whole ? changeOwner(code, data) : tooBig(code);
             case OptionCode.LIST_META_CONTEXT -> whole ? metaContext(code, data) : tooBig(code);
             case OptionCode.SET_META_CONTEXT -> {
                 contexts = List.of(); // even if this option fails
@@ -280,6 +284,48 @@ public final class Handshake {
         return List.of(new FindExport(name));
     }
 
+    /**
+     * A client that cannot write, or that names its publication, attaches without becoming an
+     * owner.
+     */
+    private List<HandshakeEffect> changeOwner(int code, byte[] data) {
+        Optional<OwnerRequest> parsed = OwnerRequest.parse(data);
+        if (parsed.isEmpty()) {
+            return refuse(code, OptionReply.ERR_INVALID, "malformed TAKE or RELEASE");
+        }
+        OwnerRequest request = parsed.get();
+        String name = request.export();
+        if (mayNotAttach(name)) {
+            return notAttached(code, name);
+        }
+        boolean takes = code == OptionCode.TAKE;
+        if (access.apply(name) != Access.READ_WRITE
+                || takes == PublishedName.of(name).isPresent()) {
+            return exportToUse(code, name);
+        }
+        pending = new PendingQuery.Ownership(code);
+        return List.of(
+                takes
+                        ? new HandshakeEffect.TakeVolume(request)
+                        : new HandshakeEffect.ReleaseVolume(request));
+    }
+
+    private List<HandshakeEffect> ownerChanged(String export) {
+        return switch (answered()) {
+            case PendingQuery.Ownership(int code) -> exportToUse(code, export);
+            case PendingQuery other ->
+                    throw new IllegalStateException(other + " got the wrong kind of answer");
+        };
+    }
+
+    private static List<HandshakeEffect> exportToUse(int code, String export) {
+        return List.of(
+                new Send(
+                        new OptionReply(code)
+                                .with(OptionReply.SERVER, OptionReply.server(export))
+                                .acknowledged()));
+    }
+
     /** The offer's token authorizes it, so the access rules do not apply. */
     private List<HandshakeEffect> serveSource(byte[] data) {
         Optional<SourceOffer> offer = SourceOffer.parse(data);
@@ -373,6 +419,8 @@ public final class Handshake {
             case PendingQuery.Exports() ->
                     refuse(OptionCode.LIST, OptionReply.errorFor(code), message);
             case PendingQuery.ExportName(_) -> List.of(new Close(message));
+            case PendingQuery.Ownership(int option) ->
+                    refuse(option, OptionReply.errorFor(code), message);
             case PendingQuery.Source _ ->
                     refuse(OptionCode.SERVE_SOURCE, OptionReply.errorFor(code), message);
             case PendingQuery.Export(int option, ExportRequest request) ->
@@ -391,6 +439,7 @@ public final class Handshake {
             case PendingQuery.Exports() -> List.of(shutdown(OptionCode.LIST), close);
             case PendingQuery.Export(int option, _) -> List.of(shutdown(option), close);
             case PendingQuery.Contexts(int option, _) -> List.of(shutdown(option), close);
+            case PendingQuery.Ownership(int option) -> List.of(shutdown(option), close);
         };
     }
 

@@ -18,6 +18,14 @@ public sealed interface HandshakeEffect {
      */
     record AttachExport(String name) implements HandshakeEffect {}
 
+    /**
+     * Ask the directory to make the client an owner; no further option is read before the answer.
+     */
+    record TakeVolume(OwnerRequest request) implements HandshakeEffect {}
+
+    /** Ask the directory to end that; no further option is read before the answer. */
+    record ReleaseVolume(OwnerRequest request) implements HandshakeEffect {}
+
     /** Start TLS. A new handshake then continues with the client's identity. */
     record StartTls() implements HandshakeEffect {}
 

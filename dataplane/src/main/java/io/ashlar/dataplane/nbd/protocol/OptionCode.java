@@ -38,5 +38,11 @@ public final class OptionCode {
      */
     public static final int SERVE_SOURCE = 0x41534804;
 
+    /** Ashlar's own option: the client asks to become a volume's owner (nbd.md, "Owners"). */
+    public static final int TAKE = 0x41534805;
+
+    /** Ashlar's own option: an owner gives its volume back. */
+    public static final int RELEASE = 0x41534806;
+
     private OptionCode() {}
 }

@@ -15,6 +15,9 @@ sealed interface PendingQuery {
     /** A query for one export, caused by INFO or GO. */
     record Export(int option, ExportRequest request) implements PendingQuery {}
 
+    /** A change of a volume's owner, caused by TAKE or RELEASE. */
+    record Ownership(int option) implements PendingQuery {}
+
     /** A query for the coordinator of a volume, caused by SERVE_SOURCE. */
     record Source(SourceOffer offer) implements PendingQuery {}
 

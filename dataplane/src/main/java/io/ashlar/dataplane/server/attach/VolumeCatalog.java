@@ -2,6 +2,7 @@ package io.ashlar.dataplane.server.attach;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.Opener;
 import io.ashlar.common.id.PublishedName;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
@@ -181,6 +182,20 @@ public final class VolumeCatalog implements VolumeDirectory {
     }
 
     @Override
+    public void take(String volume, Opener opener, boolean shared, Reply<String> export) {
+        Background.call(() -> new OwnerRequests(client).take(volume, opener, shared), export);
+    }
+
+    @Override
+    public void release(String export, Opener opener, Reply<String> volume) {
+        Background.call(
+                () ->
+                        new OwnerRequests(client)
+                                .release(volume(export), publication(export), opener),
+                volume);
+    }
+
+    @Override
     public void findSourceUser(VolumeId volume, UUID token, Reply<SourceUser> reply) {
         Shard shard = placements.of(volume);
         Runnable find =
@@ -256,10 +271,9 @@ public final class VolumeCatalog implements VolumeDirectory {
     }
 
     private static String refusal(String volume, Publications publications) {
-        return publications.rows().isEmpty()
-                ? "volume '%s' is not published any more".formatted(volume)
-                : "volume '%s' is published to node '%s'; run 'ashlar volume unpublish' to release it"
-                        .formatted(volume, publications.rows().getFirst().node());
+        return publications
+                .obstacle(volume)
+                .orElse("volume '%s' is not published any more".formatted(volume));
     }
 
     /**

@@ -117,6 +117,13 @@ public final class Dialogue {
                         apply(answer(name, new HandshakeInput.Found(info(name))));
                 case HandshakeEffect.AttachExport(String name) ->
                         apply(answer(name, new HandshakeInput.Attached(info(name))));
+                case HandshakeEffect.TakeVolume(OwnerRequest request) ->
+                        apply(
+                                answer(
+                                        request.export(),
+                                        new HandshakeInput.OwnerChanged(request.export() + ":7")));
+                case HandshakeEffect.ReleaseVolume _ ->
+                        apply(new HandshakeInput.OwnerChanged("vol"));
                 case HandshakeEffect.StartTls() -> {
                     encrypted = true;
                     reader = HandshakeReader.fromOption(MAX_OPTION_BYTES);

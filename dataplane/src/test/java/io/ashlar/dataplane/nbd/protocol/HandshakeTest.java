@@ -6,11 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.Opener;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -403,5 +406,62 @@ class HandshakeTest {
                         OptionReply.ERR_POLICY,
                         OptionReply.ERR_INVALID),
                 dialogue.answers().stream().map(Dialogue.Answer::kind).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, vol, vol:7",
+        "true, ro, ro",
+        "true, vol:3, vol:3",
+        "false, vol:7, vol",
+        "false, ro, ro"
+    })
+    void onlyAWriterWithoutAPublicationBecomesAnOwner(boolean takes, String name, String export) {
+        int option = takes ? OptionCode.TAKE : OptionCode.RELEASE;
+
+        Dialogue dialogue = Dialogue.plain().option(option, ownerRequest(name).encode());
+
+        assertEquals(
+                List.of(
+                        new Dialogue.Answer(
+                                option,
+                                OptionReply.SERVER,
+                                HexFormat.of().formatHex(OptionReply.server(export))),
+                        new Dialogue.Answer(option, OptionReply.ACK, "")),
+                dialogue.answers());
+    }
+
+    @Test
+    void refusesAnOwnerWithoutAccessOrWithMalformedData() {
+        Dialogue dialogue = Dialogue.plain();
+
+        assertEquals(
+                OptionReply.ERR_POLICY,
+                dialogue.option(OptionCode.TAKE, ownerRequest("secret").encode()).lastKind());
+        assertEquals(
+                OptionReply.ERR_UNKNOWN,
+                dialogue.option(OptionCode.TAKE, ownerRequest("none").encode()).lastKind());
+        assertEquals(
+                OptionReply.ERR_INVALID,
+                dialogue.option(OptionCode.TAKE, ownerRequest("a\nb").encode()).lastKind());
+        assertEquals(OptionReply.ERR_INVALID, dialogue.option(OptionCode.RELEASE).lastKind());
+    }
+
+    @Test
+    void anOwnersRequestKeepsItsBytes() {
+        OwnerRequest request = ownerRequest("vol");
+        String ids = "%016x".repeat(6).formatted(1, 2, 3, 4, 5, 6);
+
+        assertEquals(
+                "00000001" + ids + HexFormat.of().formatHex(ascii("web\nnbd0\nvol")),
+                HexFormat.of().formatHex(request.encode()));
+        assertEquals(Optional.of(request), OwnerRequest.parse(request.encode()));
+    }
+
+    private static OwnerRequest ownerRequest(String export) {
+        return new OwnerRequest(
+                export,
+                new Opener("web", new UUID(1, 2), new UUID(3, 4), "nbd0", new UUID(5, 6)),
+                true);
     }
 }

@@ -109,8 +109,7 @@ final class DeletionPlans {
                 && !row.publications().rows().isEmpty()
                 && tables.rewrites().get(id).isEmpty()) {
             throw Refusal.inUse(
-                    "volume '%s' is published to node '%s'; run 'volume unpublish', or add --force"
-                            .formatted(c.name(), row.publications().rows().getFirst().node()));
+                    row.publications().obstacle(c.name()).orElseThrow() + ", or add --force");
         }
         if (!c.force()
                 && LeaseRule.basis(tables, row.lease()).isEmpty()

@@ -91,6 +91,7 @@ public final class Planner {
             case Command.RecordTrimmed c -> ClonePlans.trimmed(tables, c);
             case Command.PublishVolume c -> PublicationPlans.publish(tables, leader, c);
             case Command.UnpublishVolume c -> PublicationPlans.unpublish(tables, c);
+            case Command.TakeVolume c -> OwnerPlans.take(tables, leader, c);
             case Command.DeleteVolume c -> DeletionPlans.delete(tables, leader, c);
             case Command.UndeleteVolume c -> DeletionPlans.undelete(tables, leader, c);
             case Command.PurgeVolume c -> DeletionPlans.purge(tables, c);

@@ -56,6 +56,10 @@ final class PublicationPlans {
                     "snapshot '" + name + "'", volume, Optional.of(snapshot), Optional.empty());
         }
 
+        String name() {
+            return volume.name() + snapshot.map(row -> "@" + row.name()).orElse("");
+        }
+
         Target keepingOnly(String node) {
             return new Target(label, volume, snapshot, Optional.of(node));
         }
@@ -153,7 +157,7 @@ final class PublicationPlans {
             checkSame(target, existing.get(), readOnly, shared);
             return Optional.empty();
         }
-        checkOthers(target, shared);
+        checkOthers(target.name(), now, shared);
         if (Publications.isHost(c.node())) {
             HostKeyRule.checkMachine(tables, c.node(), List.of(target.volume().name()));
             checkNvme(tables);
@@ -166,7 +170,7 @@ final class PublicationPlans {
         return Optional.of(now.with(c.node(), readOnly, shared));
     }
 
-    private static void checkNode(String node) {
+    static void checkNode(String node) {
         if (Publications.isHost(node) && !Nqn.isValid(node)) {
             throw Refusal.invalid(
                     "a host's NQN must have 5 to 223 printable ASCII characters, and no spaces");
@@ -208,18 +212,17 @@ final class PublicationPlans {
         }
     }
 
-    private static void checkOthers(Target target, boolean shared) {
-        List<Publication> others = target.publications().rows();
+    static void checkOthers(String name, Publications now, boolean shared) {
+        List<Publication> others = now.rows();
         for (Publication other : others) {
             if (!shared || !other.shared()) {
-                throw Refusal.inUse(
-                        "%s is published to node '%s'".formatted(target.label(), other.node()));
+                throw Refusal.inUse(other.obstacle(name));
             }
         }
         if (others.size() >= Publications.MOST) {
             throw Refusal.invalid(
-                    "%s is published to %s nodes, which is the maximum"
-                            .formatted(target.label(), Publications.MOST));
+                    "'%s' is published to %s nodes, which is the maximum"
+                            .formatted(name, Publications.MOST));
         }
     }
 

@@ -63,12 +63,7 @@ final class RewritePlans {
 
     private static void checkFirst(TablesView tables, VolumeRow volume, RewriteRow wanted) {
         Refusal.throwIfPresent(ErrorCode.IN_USE, ReplicationRule.fenced(tables, volume.id()));
-        if (!volume.publications().rows().isEmpty()) {
-            throw Refusal.inUse(
-                    "volume '%s' is published to node '%s'; run 'ashlar volume unpublish' first"
-                            .formatted(
-                                    volume.name(), volume.publications().rows().getFirst().node()));
-        }
+        Refusal.throwIfPresent(ErrorCode.IN_USE, volume.publications().obstacle(volume.name()));
         VolumePlans.checkName("snapshot", wanted.previous());
         if (Views.namedSnapshot(tables, volume.id(), wanted.previous()).isPresent()) {
             throw Refusal.conflict(

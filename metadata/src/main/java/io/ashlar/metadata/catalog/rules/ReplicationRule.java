@@ -235,15 +235,7 @@ public final class ReplicationRule {
                         && before.map(state -> state.role() == GroupRole.PRIMARY).orElse(true);
         if (fences && !volume.publications().rows().isEmpty()) {
             return RewriteRule.busy(tables, volume.id())
-                    .or(() ->
-                            Optional.of(
-                                    name
-                                            + "is published to node '%s': stop its application, and run 'ashlar volume unpublish'"
-                                                    .formatted(
-                                                            volume.publications()
-                                                                    .rows()
-                                                                    .getFirst()
-                                                                    .node())));
+                    .or(() -> volume.publications().obstacle(volume.name()));
         }
         boolean mixes =
                 next.content() == ReplicationState.Content.MIXED

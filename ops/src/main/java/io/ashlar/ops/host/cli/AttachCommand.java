@@ -4,7 +4,9 @@ import io.ashlar.common.config.ClusterAddresses;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.MachineList;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.Opener;
 import io.ashlar.common.id.PublishedName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
@@ -13,17 +15,22 @@ import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.attach.Attachment;
 import io.ashlar.ops.attach.NbdConnector;
 import io.ashlar.ops.attach.NbdDevice;
+import io.ashlar.ops.attach.Ownership;
 import io.ashlar.ops.cli.session.OnOff;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cluster.Arguments;
 import io.ashlar.ops.daemon.ServiceManager;
 import io.ashlar.ops.host.AttachReport;
 import io.ashlar.ops.report.DoneReport;
+import io.ashlar.ops.tool.IfEnded;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -38,6 +45,8 @@ import picocli.CommandLine.Parameters;
                 "Attaches a volume as a block device, and keeps it connected until "
                         + "'detach'. Needs root and the Linux nbd module.")
 public final class AttachCommand implements Runnable {
+
+    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(15);
 
     private final Session session;
 
@@ -94,13 +103,41 @@ public final class AttachCommand implements Runnable {
                     "With off, uses plain text if the server allows it, except on a machine of the built-in certificate authority (default: on with --tls).")
     private Optional<OnOff> requireTls = Optional.empty();
 
+    @Option(
+            names = "--shared",
+            description =
+                    "Lets other machines attach the volume with --shared too, as a cluster file system needs.")
+    private boolean shared;
+
     public AttachCommand(Session session) {
         this.session = session;
     }
 
     @Override
     public void run() {
-        try (Attachment attachment = Attachment.make(connector(), request(), this::addresses)) {
+        Attachment.Wish _ = request(volume); // refuses invalid options before anything is taken
+        Opener opener = Ownership.openerOf(device);
+        Ownership ownership = new Ownership(connector(opener), this::addresses, opener);
+        String export = export(ownership);
+        try {
+            keepAttached(ownership, export);
+        } catch (StorageException e) {
+            releaseIfDetached(ownership, export);
+            throw e;
+        }
+        session.print(new DoneReport("detached", device.toString()));
+    }
+
+    /** An attached device keeps its grant, or a fenced owner would take the volume again. */
+    private String export(Ownership ownership) {
+        return Attachment.exportOf(device, volume).orElseGet(() -> ownership.take(volume, shared));
+    }
+
+    /** systemd ends this process directly after the detachment, before it may have noticed that. */
+    private void keepAttached(Ownership ownership, String export) {
+        try (Attachment attachment =
+                        Attachment.make(ownership.connector(), request(export), this::addresses);
+                IfEnded _ = new IfEnded(() -> releaseIfDetached(ownership, export))) {
             session.print(
                     new AttachReport(
                             volume,
@@ -111,34 +148,58 @@ public final class AttachCommand implements Runnable {
                             attachment.takenOver()));
             ServiceManager.ready();
             attachment.keep(() -> true);
-            session.print(new DoneReport("detached", device.toString()));
+            releaseIfDetached(ownership, export);
         }
     }
 
-    private NbdConnector connector() {
+    /**
+     * A failure is only a warning, because systemd would attach the volume again after an error.
+     */
+    private void releaseIfDetached(Ownership ownership, String export) {
+        if (export.equals(volume)
+                || Attachment.exportOf(device, volume).equals(Optional.of(export))) {
+            return;
+        }
+        try {
+            CompletableFuture.runAsync(
+                            () -> ownership.release(export), Thread.ofPlatform().daemon()::start)
+                    .orTimeout(RELEASE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                    .join();
+        } catch (CompletionException e) {
+            session.warnings()
+                    .accept(
+                            "this machine may still own volume '%s' (%s): run 'ashlar release %1$s' before another one attaches it"
+                                    .formatted(volume, Reason.of(e.getCause())));
+        }
+    }
+
+    private NbdConnector connector(Opener opener) {
         if (requireTls.equals(Optional.of(OnOff.ON)) && session.tlsDirectory().isEmpty()) {
             throw new StorageException(ErrorCode.INVALID, "--require-tls needs --tls DIR");
         }
         boolean plain =
                 requireTls.equals(Optional.of(OnOff.OFF))
                         && session.tlsDirectory().flatMap(MachineList::in).isEmpty()
-                        && isServedInPlainText();
+                        && isServedInPlainText(opener);
         return plain ? NbdConnector.PLAIN : new NbdConnector(session::tls);
     }
 
-    private boolean isServedInPlainText() {
+    private boolean isServedInPlainText(Opener opener) {
         try {
-            var _ = NbdConnector.PLAIN.probe(addresses(), volume);
+            var _ =
+                    NbdConnector.PLAIN.probe(
+                            addresses(),
+                            export(new Ownership(NbdConnector.PLAIN, this::addresses, opener)));
             return true;
         } catch (StorageException e) {
             return false; // the attachment reports why, unless TLS is what was missing
         }
     }
 
-    private Attachment.Wish request() {
+    private Attachment.Wish request(String export) {
         return Arguments.checked(() ->
                 new Attachment.Wish(
-                        volume, device, connections, timeout, deadTimeout, /* readOnly= */ false));
+                        export, device, connections, timeout, deadTimeout, /* readOnly= */ false));
     }
 
     private List<HostPort> addresses() {

@@ -59,26 +59,26 @@ public final class MountCommand implements Runnable {
 
     @Override
     public void run() {
-        ServedExport export =
-                new NbdConnector(session::tls)
-                        .probe(
-                                servers.isEmpty()
-                                        ? AttachCommand.servers(session, volume)
-                                        : servers,
-                                volume);
+        session.print(
+                MOUNTS.add(volume, directory, attachOptions(), this::probe, this::formatting));
+    }
+
+    private ServedExport probe(String export) {
+        return new NbdConnector(session::tls)
+                .probe(
+                        servers.isEmpty() ? AttachCommand.servers(session, volume) : servers,
+                        export);
+    }
+
+    private Formatting formatting(ServedExport export) {
         BulkExport content =
                 new BulkExport(
                         List.of(export.server()),
-                        volume,
+                        export.name(),
                         session.tls(),
                         () -> {},
                         BulkExport.TIMEOUT);
-        session.print(
-                MOUNTS.add(
-                        export,
-                        directory,
-                        attachOptions(),
-                        new Formatting(format, () -> SnapshotSource.hasData(content))));
+        return new Formatting(format, () -> SnapshotSource.hasData(content));
     }
 
     /**

@@ -1,0 +1,69 @@
+package io.ashlar.metadata.catalog.plan;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.rules.ClientLists;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.AttachedClient;
+import io.ashlar.metadata.model.Owner;
+import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.Publications.Publication;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.List;
+
+/** Decides whether an opener becomes a volume's owner (protocol.md, "Owners"). */
+final class OwnerPlans {
+    private OwnerPlans() {}
+
+    static Plan take(TablesView tables, LeaderView leader, Command.TakeVolume c) {
+        VolumeRow volume = VolumePlans.existing(tables, c.volume());
+        Publications now = volume.publications();
+        if (!now.ownedBy(c.opener()::equals).isEmpty()) {
+            return new Plan.Answered(Views.answer(tables, volume.id()));
+        }
+        Owner owner = new Owner(c.opener(), leader.clockMillis());
+        PublicationPlans.checkNode(owner.node());
+        Refusal.throwIfPresent(ErrorCode.IN_USE, RewriteRow.refusal(volume));
+        if (now.rows().isEmpty()) {
+            checkNoClients(tables, leader, volume);
+        }
+        List<Publication> gone = now.ownedBy(c.opener()::succeeds);
+        Publications others =
+                new Publications(
+                        now.changes(),
+                        now.rows().stream().filter(row -> !gone.contains(row)).toList());
+        // Two machines with one host name cannot share a volume, because node names are unique.
+        Refusal.throwIfPresent(
+                ErrorCode.IN_USE, others.of(owner.node()).map(row -> row.obstacle(volume.name())));
+        PublicationPlans.checkOthers(volume.name(), others, c.shared());
+        return new Plan.Proposed(
+                new Event.VolumePublished(volume.id(), others.with(owner, c.shared())));
+    }
+
+    /** The new publication would fence them. */
+    private static void checkNoClients(TablesView tables, LeaderView leader, VolumeRow volume) {
+        if (volume.lease().holder().isEmpty()) {
+            return;
+        }
+        Answer.Clients found =
+                ClientLists.answer(tables, leader, new Query.ListClients(List.of(volume.id())));
+        if (!found.clients().isEmpty()) {
+            AttachedClient first = found.clients().getFirst();
+            throw Refusal.conflict(
+                    "volume '%s' is in use by an NBD client at %s, through server '%s': disconnect it first"
+                            .formatted(volume.name(), first.client(), first.server()));
+        }
+        if (!found.complete()) {
+            throw Refusal.unavailable(
+                    "the servers have not yet reported the clients of volume '%s': try again in a moment"
+                            .formatted(volume.name()));
+        }
+    }
+}
