@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.LongStream;
 
 /** Planted bugs in forwarding. */
 final class ForwardingBugs {
@@ -120,6 +121,27 @@ final class ForwardingBugs {
                     message.reply() instanceof ForwardReply.Opened opened
                             ? new ForwardReply.Opened(opened.sizeBytes(), 0, false, Admission.OPEN)
                             : message.reply();
+            at.forwarder()
+                    .received(
+                            holder,
+                            new FromHolder(
+                                    message.volume(), message.epoch(), message.session(), reply));
+        }
+    }
+
+    /** A forwarding server takes every publication that has ever existed for valid. */
+    static final class EndedPublicationsAdmitted implements BugInjector {
+        @Override
+        public void returned(FrontEnd at, ServerId holder, FromHolder message) {
+            ForwardReply reply = message.reply();
+            if (reply instanceof ForwardReply.Opened opened) {
+                long changes = opened.admission().changes();
+                Admission all =
+                        new Admission(changes, LongStream.rangeClosed(1, changes).boxed().toList());
+                reply =
+                        new ForwardReply.Opened(
+                                opened.sizeBytes(), opened.losses(), opened.untold(), all);
+            }
             at.forwarder()
                     .received(
                             holder,

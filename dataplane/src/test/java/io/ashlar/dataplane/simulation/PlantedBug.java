@@ -152,6 +152,9 @@ enum PlantedBug {
             "P5: a client that reconnects is not told of its loss", LossBugs.SurvivorIsNew::new),
     IDLE_VOLUME_REPORTS_LOSS(
             "P5: a flushed, idle volume reports a loss", LossBugs.IdleNotRecorded::new),
+    RELEASED_OWNER_FORWARDED(
+            "H31: a server resends the writes of a released owner",
+            ForwardingBugs.EndedPublicationsAdmitted::new),
     HEALTH_TRUSTS_SUSPECTS(
             "health: a mirror that lost power counts as a copy", HealthBugs.NoSuspects::new),
     HEALTH_IGNORES_SPACE(

@@ -10,7 +10,8 @@ import java.util.Optional;
  * One simulation run. Its phases are: faults under load; recovery without faults; in some runs, a
  * reboot in maintenance mode; load without the metadata group (P9); load with full devices (P8);
  * draining until the cluster is quiet; reading the snapshots; and, in some runs, lasting faults
- * under which health is compared with what clients get, or a power cut of the whole site.
+ * under which health is compared with what clients get, a power cut of the whole site, or changes
+ * of a volume's owner.
  */
 final class Simulation {
 
@@ -123,6 +124,7 @@ final class Simulation {
             new ChangedBlocksAreExact(world).check();
             new HealthIsTrue(world).check();
             new P5SitePowerCut(world).check();
+            new ReleasedOwnerIsFenced(world).check();
         } catch (Violation found) {
             violation = Optional.of(found);
         } catch (RuntimeException broken) { // an exception counts as a violation
