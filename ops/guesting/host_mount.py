@@ -116,8 +116,9 @@ def host_mount(stage: Stage) -> None:
     mount, mounted, unmount, unmounted = documented_lines()
     with writing_host(stage) as (machine, do):
         do("systemctl stop writer && echo saved >/srv/db/last-write")
+        grant, = owners(stage)
         expect(do, mount, mounted)
-        expect_owners(stage, "after a repeated mount", "db:1")
+        expect_owners(stage, "after a repeated mount", grant)
         check_kernel_log(machine.shut_down())
         expect_owners(stage, "after a shutdown")
         machine.boot()
@@ -137,13 +138,20 @@ def host_owner(stage: Stage) -> None:
     """a host owns its mounted volume. It keeps its grant when the unit restarts, takes the volume
     again after a power cut, and does not after it was fenced"""
     with writing_host(stage) as (machine, do):
+        grant, = owners(stage)
         do(f"systemctl restart {UNIT} && await_writes && systemctl stop writer && sync")
-        expect_owners(stage, "after a restart of the unit", "db:1")
+        expect_owners(stage, "after a restart of the unit", grant)
+        expect(do, "! ashlar attach db --device /dev/nbd1 2>&1", "is in use by nbd0 on machine")
+        ashlar(stage, "volume", "rename", "db", "db2")
+        expect(do, "! ashlar attach db2 --device /dev/nbd0 2>&1", "nbd0")
+        ashlar(stage, "volume", "rename", "db2", "db")
+        expect_owners(stage, "after two refused attachments", grant)
 
         machine.close()
         machine.boot()
         do("until mountpoint -q /srv/db; do sleep 1; done && dmesg -C")
-        expect_owners(stage, "after a power cut", "db:2")
+        if owners(stage) in ([], [grant]):
+            raise Failed("the host has no new grant after its power cut")
         stage.say(f"after a power cut, all {do('verify_files')} synced files are right")
 
         ashlar(stage, "release", "db", "--yes")
@@ -151,6 +159,11 @@ def host_owner(stage: Stage) -> None:
            " | grep -q 'no server serves.*not published any more'; do sleep 1; done")
         expect_owners(stage, "after a release")
         stage.say("the fenced host does not take the volume again")
+
+        do("ashlar unmount /srv/db; ! test -e /etc/ashlar/attach-db.conf"
+           " && ! test -e /sys/block/nbd0/backend && dmesg -C")
+        expect_owners(stage, "after an unmount")
+        stage.say("it can unmount the volume")
 
 
 @scenario("--secure", slow=True)

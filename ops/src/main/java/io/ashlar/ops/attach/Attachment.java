@@ -49,6 +49,7 @@ public final class Attachment implements AutoCloseable {
      * @param deadLimit the timeout after which requests fail if no server is reachable, in whole
      *     seconds
      * @param readOnly whether the device is read-only even if the server accepts writes
+     * @param owner whether the export is a grant of {@link Ownership}
      */
     public record Wish(
             String volume,
@@ -56,7 +57,8 @@ public final class Attachment implements AutoCloseable {
             int links,
             Duration requestLimit,
             Duration deadLimit,
-            boolean readOnly) {
+            boolean readOnly,
+            boolean owner) {
 
         /**
          * The shortest allowed request timeout. A server drops an unreachable client within 4.5 s
@@ -88,7 +90,7 @@ public final class Attachment implements AutoCloseable {
         }
 
         private String identity(NbdHandshake.Export export) {
-            return DeviceSettings.identity(volume, export.volume());
+            return DeviceSettings.identity(volume, export.volume(), owner);
         }
 
         private DeviceSettings settings(NbdHandshake.Export export) {
@@ -294,6 +296,16 @@ public final class Attachment implements AutoCloseable {
     public static boolean living(NbdDevice device) {
         try (NbdDriver driver = NbdDriver.open()) {
             return device.identity().filter(name -> driver.isConfigured(device, name)).isPresent();
+        }
+    }
+
+    /**
+     * Whether the driver can attach a device. Unlike {@link #living}, it needs no identifier, which
+     * Linux before 5.14 lacks.
+     */
+    public static boolean isFree(NbdDevice device) {
+        try (NbdDriver driver = NbdDriver.open()) {
+            return !driver.attached(device);
         }
     }
 

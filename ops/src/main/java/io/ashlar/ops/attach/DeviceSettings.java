@@ -21,16 +21,20 @@ record DeviceSettings(
 
     /**
      * The identity includes the volume id, so it differs for a volume that was recreated under the
-     * same name.
+     * same name. An owner's is marked, or the CSI node plugin would take the device for one of its
+     * own.
      */
-    static String identity(String export, Optional<Long> volumeId) {
-        return "ashlar:" + export + volumeId.map(id -> ":" + id).orElse("");
+    static String identity(String export, Optional<Long> volumeId, boolean owner) {
+        return "ashlar:"
+                + export
+                + volumeId.map(id -> ":" + id).orElse("")
+                + (owner ? ":owner" : "");
     }
 
     /** Returns the export in an identity, if that is the volume or one of its publications. */
     static Optional<String> exportIn(String identity, String volume) {
         Matcher parts =
-                Pattern.compile("ashlar:(" + Pattern.quote(volume) + "(?::\\d+)?):\\d+")
+                Pattern.compile("ashlar:(" + Pattern.quote(volume) + "(?::\\d+)?):\\d+(:owner)?")
                         .matcher(identity);
         return parts.matches() ? Optional.of(parts.group(1)) : Optional.empty();
     }

@@ -30,7 +30,7 @@ public record Ownership(NbdConnector connector, Supplier<List<HostPort>> servers
      * because clones of one image often share {@code /etc/machine-id}. Without that file, the
      * machine is not recognized after a reboot.
      */
-    public static Opener openerOf(NbdDevice device) {
+    public static Opener openerOf(String device) {
         try {
             String host = ClientMachine.local().name();
             String boot = Files.readString(BOOT_ID).strip();
@@ -43,7 +43,7 @@ public record Ownership(NbdConnector connector, Supplier<List<HostPort>> servers
                     host,
                     UUID.nameUUIDFromBytes(machine),
                     UUID.fromString(boot),
-                    "nbd" + device.index(),
+                    device,
                     UUID.randomUUID());
         } catch (IOException e) {
             throw StorageException.io("cannot identify this machine", e);

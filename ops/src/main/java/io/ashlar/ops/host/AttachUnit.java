@@ -3,17 +3,22 @@ package io.ashlar.ops.host;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.time.Polling;
+import io.ashlar.ops.attach.Attachment;
+import io.ashlar.ops.attach.NbdDevice;
 import io.ashlar.ops.systemd.Systemctl;
+import io.ashlar.ops.tool.Tool;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The systemd unit that keeps a volume attached. */
-record AttachUnit(String name) {
+record AttachUnit(String volume, String name) {
+    private static final String DETACH_VOLUME = "/usr/lib/ashlar/bin/detach-volume";
 
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
     static AttachUnit of(String volume) {
-        return new AttachUnit("ashlar-attach@" + volume + ".service");
+        return new AttachUnit(volume, "ashlar-attach@" + volume + ".service");
     }
 
     /** Returns when the device is attached. The unit itself would wait for the cluster for ever. */
@@ -33,21 +38,40 @@ record AttachUnit(String name) {
     /**
      * Stops and disables the unit.
      *
-     * @param attached whether the volume is attached; the stop leaves a device that is in use
+     * @param attached finds the volume's device; the stop leaves a device that is in use
      * @return false if the device was detached with an error, which a failed flush causes
      */
-    boolean disable(BooleanSupplier attached) {
-        boolean wasAttached = attached.getAsBoolean();
+    boolean disable(Supplier<Optional<NbdDevice>> attached) {
+        boolean wasAttached = attached.get().isPresent();
+        boolean wasActive = Systemctl.isActive(name);
         Systemctl.run("stop", name);
-        if (attached.getAsBoolean()) {
+        // systemd skips the stop command of a unit that cannot start, as after 'ashlar release'.
+        boolean flushed = wasActive || attached.get().map(this::detachIfUnused).orElse(true);
+        if (attached.get().isPresent()) {
             start(); // with TLS, the device's users wait for the unit
             throw failure(
                     ErrorCode.IN_USE, "has not detached the volume, which may still be in use");
         }
         // 'systemctl stop' succeeds even if the unit's stop command has failed.
-        boolean failed = wasAttached && Systemctl.attempt("is-failed", name);
+        boolean failed = wasAttached && wasActive && Systemctl.attempt("is-failed", name);
         Systemctl.run("disable", "--no-reload", name);
-        return !failed;
+        return flushed && !failed;
+    }
+
+    /** Returns false if the device was detached after its flush had failed. */
+    private boolean detachIfUnused(NbdDevice device) {
+        if (!new Tool(DETACH_VOLUME, "ashlar").run("--used", volume).isBlank()) {
+            return true;
+        }
+        try {
+            Attachment.end(device, /* evenInUse= */ false);
+            return true;
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.IO) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     StorageException failure(ErrorCode code, String what) {

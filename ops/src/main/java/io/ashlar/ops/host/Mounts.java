@@ -55,10 +55,12 @@ public record Mounts(Function<Path, Optional<NbdDevice>> configuredDevice) {
             List<String> options,
             Function<String, ServedExport> probe,
             Function<ServedExport, Formatting> formatting) {
-        if (!Files.exists(config(volume))) {
-            var _ = probe.apply(volume); // refuses an unknown volume, or one that has an owner
-        }
         return locked(() -> mount(volume, resolved(directory), options, probe, formatting));
+    }
+
+    /** Whether a unit attaches the volume, or an interrupted command has begun to set one up. */
+    public boolean isConfigured(String volume) {
+        return Files.exists(config(volume));
     }
 
     private MountReport mount(
@@ -91,21 +93,23 @@ public record Mounts(Function<Path, Optional<NbdDevice>> configuredDevice) {
                                 new StorageException(
                                         ErrorCode.INVALID, config + " names no device"));
         AttachUnit unit = AttachUnit.of(volume);
-        unit.start();
-        ServedExport export =
-                Attachment.exportOf(device, volume)
-                        .map(probe)
-                        .filter(served -> served.isAttachedTo(device))
-                        .orElseThrow(() ->
-                                unit.failure(
-                                        ErrorCode.CONFLICT,
-                                        "has not attached this volume to " + device));
         String type;
         try {
+            unit.start();
+            ServedExport export =
+                    Attachment.exportOf(device, volume)
+                            .map(probe)
+                            .filter(served -> served.isAttachedTo(device))
+                            .orElseThrow(() ->
+                                    unit.failure(
+                                            ErrorCode.CONFLICT,
+                                            "has not attached this volume to " + device));
             type = formatting.apply(export).prepare(Path.of(device.toString()));
         } catch (StorageException e) {
             if (created) {
-                unmount(volume);
+                unmount(
+                        volume); // or the unit would take the volume whenever its present user
+                                 // reconnects
             }
             throw e;
         }
@@ -235,7 +239,7 @@ public record Mounts(Function<Path, Optional<NbdDevice>> configuredDevice) {
                                         : "; its flush has failed, so its last writes may be lost"));
             }
         }
-        flushed &= AttachUnit.of(volume).disable(() -> attached(volume).isPresent());
+        flushed &= AttachUnit.of(volume).disable(() -> attached(volume));
         Files.deleteIfExists(config);
         DurableFile.syncNames(CONFIGS);
         for (Fstab.Entry entry : entries) {

@@ -17,7 +17,7 @@ class DeviceSettingsTest {
         "dab, d.b, false"
     })
     void anIdentityNamesTheExportOfItsVolume(String export, String volume, boolean matches) {
-        String identity = DeviceSettings.identity(export, Optional.of(12L));
+        String identity = DeviceSettings.identity(export, Optional.of(12L), export.contains(":"));
 
         assertEquals(
                 Optional.of(export).filter(_ -> matches),

@@ -86,14 +86,7 @@ class OwnershipIT {
             assertRefused("in use by nbd0 on machine 'web', since 20", mail);
             mail.release(first);
             write(owner, OLD);
-            Await.until(
-                    "the leader knows the owner",
-                    LIMIT,
-                    () ->
-                            cluster.ashlarJson("volume", "show", "db", "-o", "json")
-                                            .path("clients")
-                                            .size()
-                                    == 1);
+
             assertTrue(cluster.ashlarFails("release", "db").contains("machine 'web'"));
             write(owner, OLD);
 

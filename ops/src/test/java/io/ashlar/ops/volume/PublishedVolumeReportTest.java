@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.ops.testing.MemoryCluster;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests what {@code volume show} says about a publication. */
@@ -19,7 +20,7 @@ class PublishedVolumeReportTest {
         String export = new VolumePublication(catalog, "db").publish("node:a", true, false);
 
         assertEquals(
-                List.of(new VolumeReport.Publication("node:a", export, true)),
+                List.of(new VolumeReport.Publication("node:a", export, true, Optional.empty())),
                 VolumeReport.of(catalog.volume("db")).publications());
     }
 }

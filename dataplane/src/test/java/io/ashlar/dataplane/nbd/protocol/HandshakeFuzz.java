@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.nbd.protocol;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.Opener;
 import io.ashlar.dataplane.fuzz.Coverage;
 import io.ashlar.dataplane.fuzz.FuzzTarget;
 import io.ashlar.dataplane.volume.ExportInfo;
@@ -11,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * A fuzz target for option negotiation. An input's first byte selects the TLS mode, the directory's
@@ -45,12 +47,20 @@ public final class HandshakeFuzz implements FuzzTarget {
                         option(OptionCode.EXTENDED_HEADERS),
                         Dialogue.optionBytes(OptionCode.SET_META_CONTEXT, contexts),
                         Dialogue.optionBytes(OptionCode.GO, Dialogue.export("vol"))),
+                talk(0, flags, owner(OptionCode.TAKE, "vol"), owner(OptionCode.RELEASE, "vol:1")),
                 talk(4, flags, Dialogue.optionBytes(OptionCode.GO, Dialogue.export("secret"))),
                 talk(8, flags, Dialogue.optionBytes(OptionCode.INFO, Dialogue.export("ro"))));
     }
 
     private static byte[] option(int code) {
         return Dialogue.optionBytes(code, new byte[0]);
+    }
+
+    private static byte[] owner(int code, String export) {
+        UUID id = new UUID(1, 2);
+        return Dialogue.optionBytes(
+                code,
+                new OwnerRequest(export, new Opener("web", id, id, "nbd0", id), false).encode());
     }
 
     private static byte[] talk(int choice, byte[]... parts) {
@@ -138,6 +148,8 @@ public final class HandshakeFuzz implements FuzzTarget {
                         attached++;
                         answer(new HandshakeInput.Attached(info(name)));
                     }
+                    case HandshakeEffect.TakeVolume _, HandshakeEffect.ReleaseVolume _ ->
+                            answer(new HandshakeInput.OwnerChanged("vol:1"));
                     case HandshakeEffect.StartTls() -> startTls();
                     case HandshakeEffect.BeginTransmission(Session session) -> begin(session);
                     case HandshakeEffect.Close(String reason) -> {
@@ -222,6 +234,8 @@ public final class HandshakeFuzz implements FuzzTarget {
                 require(over || kind == OptionReply.ERR_TLS_REQD, "TLS not demanded");
             } else if (code == OptionCode.ABORT && kind != 0) {
                 require(kind == OptionReply.ACK && over, "an abort that is not acknowledged");
+            } else if (code == OptionCode.TAKE || code == OptionCode.RELEASE) {
+                require(kind != OptionReply.ERR_UNSUP, "a known option is unknown");
             } else if (code < 1 || code > OptionCode.EXTENDED_HEADERS || code == 4) {
                 require(over || kind == OptionReply.ERR_UNSUP, "an unknown option is known");
             }

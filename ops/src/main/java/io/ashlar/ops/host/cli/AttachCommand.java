@@ -23,10 +23,15 @@ import io.ashlar.ops.daemon.ServiceManager;
 import io.ashlar.ops.host.AttachReport;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.tool.IfEnded;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -46,9 +51,14 @@ import picocli.CommandLine.Parameters;
                         + "'detach'. Needs root and the Linux nbd module.")
 public final class AttachCommand implements Runnable {
 
+    private record Grant(Ownership ownership, String export) {}
+
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(15);
 
     private final Session session;
+
+    /** Guarded by this object, so that a shutdown waits for a pending attachment. */
+    private Optional<Grant> grant = Optional.empty();
 
     @Parameters(paramLabel = "VOLUME")
     private String volume = "";
@@ -116,61 +126,85 @@ public final class AttachCommand implements Runnable {
     @Override
     public void run() {
         Attachment.Wish _ = request(volume); // refuses invalid options before anything is taken
-        Opener opener = Ownership.openerOf(device);
-        Ownership ownership = new Ownership(connector(opener), this::addresses, opener);
-        String export = export(ownership);
-        try {
-            keepAttached(ownership, export);
-        } catch (StorageException e) {
-            releaseIfDetached(ownership, export);
-            throw e;
+
+        Opener opener = Ownership.openerOf("nbd" + device.index());
+        // systemd ends this process directly after the detachment, before it may have noticed that.
+        try (IfEnded _ = new IfEnded(this::releaseIfDetached)) {
+            try (Attachment attachment = attach(opener)) {
+                session.print(
+                        new AttachReport(
+                                volume,
+                                device.toString(),
+                                attachment.server().toString(),
+                                attachment.bytes(),
+                                connections,
+                                attachment.takenOver()));
+                ServiceManager.ready();
+                attachment.keep(() -> true);
+            } finally {
+                releaseIfDetached();
+            }
         }
         session.print(new DoneReport("detached", device.toString()));
     }
 
-    /** An attached device keeps its grant, or a fenced owner would take the volume again. */
-    private String export(Ownership ownership) {
-        return Attachment.exportOf(device, volume).orElseGet(() -> ownership.take(volume, shared));
+    /** The lock keeps two commands for one device from replacing each other's grant. */
+    private synchronized Attachment attach(Opener opener) {
+
+        Path file = Path.of("/run/ashlar-nbd" + device.index() + ".lock");
+        try (FileChannel lock =
+                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            lock.lock();
+            NbdConnector connector = connector(opener);
+            return Attachment.make(connector, request(export(connector, opener)), this::addresses);
+        } catch (IOException e) {
+            throw StorageException.io("this command needs root, and cannot lock " + file, e);
+        }
     }
 
-    /** systemd ends this process directly after the detachment, before it may have noticed that. */
-    private void keepAttached(Ownership ownership, String export) {
-        try (Attachment attachment =
-                        Attachment.make(ownership.connector(), request(export), this::addresses);
-                IfEnded _ = new IfEnded(() -> releaseIfDetached(ownership, export))) {
-            session.print(
-                    new AttachReport(
-                            volume,
-                            device.toString(),
-                            attachment.server().toString(),
-                            attachment.bytes(),
-                            connections,
-                            attachment.takenOver()));
-            ServiceManager.ready();
-            attachment.keep(() -> true);
-            releaseIfDetached(ownership, export);
-        }
+    /**
+     * Only a free device takes the volume. Any other would fence itself, or return after it was
+     * fenced.
+     */
+    private String export(NbdConnector connector, Opener opener) {
+        Ownership ownership = new Ownership(connector, this::addresses, opener);
+        String export =
+                Attachment.isFree(device)
+                        ? ownership.take(volume, shared)
+                        : Attachment.exportOf(device, volume).orElse(volume);
+        grant = Optional.of(new Grant(ownership, export)).filter(_ -> !export.equals(volume));
+        return export;
     }
 
     /**
      * A failure is only a warning, because systemd would attach the volume again after an error.
      */
-    private void releaseIfDetached(Ownership ownership, String export) {
-        if (export.equals(volume)
-                || Attachment.exportOf(device, volume).equals(Optional.of(export))) {
+    private synchronized void releaseIfDetached() {
+        if (grant.isEmpty() || uses(grant.get().export)) {
             return;
         }
+        Grant ended = grant.get();
+        grant = Optional.empty();
         try {
             CompletableFuture.runAsync(
-                            () -> ownership.release(export), Thread.ofPlatform().daemon()::start)
+                            () -> ended.ownership.release(ended.export),
+                            Thread.ofPlatform().daemon()::start)
                     .orTimeout(RELEASE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     .join();
         } catch (CompletionException e) {
             session.warnings()
                     .accept(
                             "this machine may still own volume '%s' (%s): run 'ashlar release %1$s' before another one attaches it"
-                                    .formatted(volume, Reason.of(e.getCause())));
+                                    .formatted(
+                                            volume,
+                                            Reason.of(Objects.requireNonNull(e.getCause()))));
         }
+    }
+
+    private boolean uses(String export) {
+        return device.identity().isPresent()
+                ? Attachment.exportOf(device, volume).equals(Optional.of(export))
+                : !Attachment.isFree(device);
     }
 
     private NbdConnector connector(Opener opener) {
@@ -186,10 +220,7 @@ public final class AttachCommand implements Runnable {
 
     private boolean isServedInPlainText(Opener opener) {
         try {
-            var _ =
-                    NbdConnector.PLAIN.probe(
-                            addresses(),
-                            export(new Ownership(NbdConnector.PLAIN, this::addresses, opener)));
+            var _ = NbdConnector.PLAIN.probe(addresses(), export(NbdConnector.PLAIN, opener));
             return true;
         } catch (StorageException e) {
             return false; // the attachment reports why, unless TLS is what was missing
@@ -199,7 +230,13 @@ public final class AttachCommand implements Runnable {
     private Attachment.Wish request(String export) {
         return Arguments.checked(() ->
                 new Attachment.Wish(
-                        export, device, connections, timeout, deadTimeout, /* readOnly= */ false));
+                        export,
+                        device,
+                        connections,
+                        timeout,
+                        deadTimeout,
+                        /* readOnly= */ false,
+                        /* owner= */ !export.equals(volume)));
     }
 
     private List<HostPort> addresses() {

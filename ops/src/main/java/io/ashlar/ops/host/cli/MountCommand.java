@@ -7,6 +7,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.attach.BulkExport;
 import io.ashlar.ops.attach.NbdConnector;
 import io.ashlar.ops.attach.NbdDevice;
+import io.ashlar.ops.attach.Ownership;
 import io.ashlar.ops.attach.ServedExport;
 import io.ashlar.ops.backup.store.SnapshotSource;
 import io.ashlar.ops.cli.config.HostConfigFiles;
@@ -59,15 +60,27 @@ public final class MountCommand implements Runnable {
 
     @Override
     public void run() {
+        if (!MOUNTS.isConfigured(volume)) {
+            // The unit would only log a refusal, and try again.
+            Ownership trial =
+                    new Ownership(connector(), this::addresses, Ownership.openerOf("ashlar-mount"));
+            trial.release(trial.take(volume, /* shared= */ false));
+        }
         session.print(
-                MOUNTS.add(volume, directory, attachOptions(), this::probe, this::formatting));
+                MOUNTS.add(
+                        volume,
+                        directory,
+                        attachOptions(),
+                        export -> connector().probe(addresses(), export),
+                        this::formatting));
     }
 
-    private ServedExport probe(String export) {
-        return new NbdConnector(session::tls)
-                .probe(
-                        servers.isEmpty() ? AttachCommand.servers(session, volume) : servers,
-                        export);
+    private NbdConnector connector() {
+        return new NbdConnector(session::tls);
+    }
+
+    private List<HostPort> addresses() {
+        return servers.isEmpty() ? AttachCommand.servers(session, volume) : servers;
     }
 
     private Formatting formatting(ServedExport export) {

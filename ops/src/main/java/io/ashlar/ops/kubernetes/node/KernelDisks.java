@@ -80,7 +80,13 @@ public final class KernelDisks implements Disks {
         return Attachment.make(
                 connector,
                 new Attachment.Wish(
-                        name.toString(), device, 1, REQUEST_TIMEOUT, OUTAGE_TIMEOUT, readOnly),
+                        name.toString(),
+                        device,
+                        1,
+                        REQUEST_TIMEOUT,
+                        OUTAGE_TIMEOUT,
+                        readOnly,
+                        /* owner= */ false),
                 () -> servers.apply(name.volume()));
     }
 

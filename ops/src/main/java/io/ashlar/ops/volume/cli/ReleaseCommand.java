@@ -28,9 +28,7 @@ public final class ReleaseCommand implements Runnable {
     @Parameters(paramLabel = "VOLUME")
     private String name = "";
 
-    @Option(
-            names = "--yes",
-            description = "Fences an owner that is still connected without asking.")
+    @Option(names = "--yes", description = "Does not ask for confirmation.")
     private boolean yes;
 
     public ReleaseCommand(Session session, Confirmation confirmation) {
@@ -42,11 +40,8 @@ public final class ReleaseCommand implements Runnable {
     public void run() {
         VolumeRow volume = session.volume(name).volume();
         List<Publication> owned = volume.publications().ownedBy(_ -> true);
-        Optional<List<ClientReport>> clients =
-                ClientReport.ask(session, List.of(volume.id())).apply(volume.id());
-        boolean mayBeConnected = !clients.equals(Optional.of(List.of()));
         if (owned.isEmpty()) {
-            requireFree(volume, mayBeConnected);
+            requireFree(volume);
             session.print(new DoneReport("released", name));
             return;
         }
@@ -54,7 +49,7 @@ public final class ReleaseCommand implements Runnable {
                 owned.stream()
                         .map(row -> row.owner().orElseThrow().description())
                         .collect(Collectors.joining(", and "));
-        if (mayBeConnected && !yes) {
+        if (!yes) { // an owner that is failing over looks like a dead one
             confirm(
                     "volume '%s' is in use by %s, which may still be running"
                             .formatted(name, owners));
@@ -65,7 +60,10 @@ public final class ReleaseCommand implements Runnable {
     }
 
     /** A cluster manager would take success to mean that no other machine can write. */
-    private void requireFree(VolumeRow volume, boolean mayBeConnected) {
+    private void requireFree(VolumeRow volume) {
+        Optional<List<ClientReport>> clients =
+                ClientReport.ask(session, List.of(volume.id())).apply(volume.id());
+        boolean mayBeConnected = !clients.equals(Optional.of(List.of()));
         Optional<String> obstacle =
                 volume.publications()
                         .obstacle(name)
