@@ -160,8 +160,8 @@ def host_owner(stage: Stage) -> None:
         expect_owners(stage, "after a release")
         stage.say("the fenced host does not take the volume again")
 
-        do("ashlar unmount /srv/db; ! test -e /etc/ashlar/attach-db.conf"
-           " && ! test -e /sys/block/nbd0/backend && dmesg -C")
+        machine.host.do("ashlar unmount /srv/db; ! test -e /etc/ashlar/attach-db.conf"
+                        " && ! test -e /sys/block/nbd0/backend && dmesg -C", 2 * LIMIT)
         expect_owners(stage, "after an unmount")
         stage.say("it can unmount the volume")
 

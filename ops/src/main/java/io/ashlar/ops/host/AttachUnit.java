@@ -16,6 +16,7 @@ record AttachUnit(String volume, String name) {
     private static final String DETACH_VOLUME = "/usr/lib/ashlar/bin/detach-volume";
 
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(1);
 
     static AttachUnit of(String volume) {
         return new AttachUnit(volume, "ashlar-attach@" + volume + ".service");
@@ -23,10 +24,14 @@ record AttachUnit(String volume, String name) {
 
     /** Returns when the device is attached. The unit itself would wait for the cluster for ever. */
     void start() {
-        Systemctl.run("start", "--no-block", name);
-        if (!Polling.until(START_TIMEOUT, () -> Systemctl.isActive(name))) {
+        if (!startsWithin(START_TIMEOUT)) {
             throw failure(ErrorCode.UNAVAILABLE, "has not started");
         }
+    }
+
+    private boolean startsWithin(Duration timeout) {
+        Systemctl.run("start", "--no-block", name);
+        return Polling.until(timeout, () -> Systemctl.isActive(name));
     }
 
     /** Enables the unit, and makes systemd read {@code /etc/fstab} again. */
@@ -43,26 +48,31 @@ record AttachUnit(String volume, String name) {
      */
     boolean disable(Supplier<Optional<NbdDevice>> attached) {
         boolean wasAttached = attached.get().isPresent();
-        boolean wasActive = Systemctl.isActive(name);
         Systemctl.run("stop", name);
-        // systemd skips the stop command of a unit that cannot start, as after 'ashlar release'.
-        boolean flushed = wasActive || attached.get().map(this::detachIfUnused).orElse(true);
-        if (attached.get().isPresent()) {
-            start(); // with TLS, the device's users wait for the unit
+        Optional<NbdDevice> left = attached.get();
+        // 'systemctl stop' succeeds even if the unit's stop command has failed.
+        boolean flushed =
+                left.isPresent()
+                        ? detachLeft(left.get())
+                        : !(wasAttached && Systemctl.attempt("is-failed", name));
+        Systemctl.run("disable", "--no-reload", name);
+        return flushed;
+    }
+
+    /**
+     * Handles a device that the unit's stop has left. systemd skips the stop command of a unit that
+     * cannot start, as after {@code ashlar release}.
+     *
+     * @return false if the device was detached after its flush had failed
+     */
+    private boolean detachLeft(NbdDevice device) {
+        // With TLS, the device's users wait for the unit.
+        if (startsWithin(RESTART_TIMEOUT)
+                || !new Tool(DETACH_VOLUME, "ashlar").run("--used", volume).isBlank()) {
             throw failure(
                     ErrorCode.IN_USE, "has not detached the volume, which may still be in use");
         }
-        // 'systemctl stop' succeeds even if the unit's stop command has failed.
-        boolean failed = wasAttached && wasActive && Systemctl.attempt("is-failed", name);
-        Systemctl.run("disable", "--no-reload", name);
-        return flushed && !failed;
-    }
-
-    /** Returns false if the device was detached after its flush had failed. */
-    private boolean detachIfUnused(NbdDevice device) {
-        if (!new Tool(DETACH_VOLUME, "ashlar").run("--used", volume).isBlank()) {
-            return true;
-        }
+        Systemctl.run("stop", name);
         try {
             Attachment.end(device, /* evenInUse= */ false);
             return true;

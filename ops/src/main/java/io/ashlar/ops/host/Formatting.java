@@ -4,6 +4,8 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.tool.Tool;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -17,13 +19,16 @@ public record Formatting(Optional<Type> wanted, BooleanSupplier hasData) {
 
     /** The file systems that can be created. */
     public enum Type {
-        EXT4("e2fsprogs"),
-        XFS("xfsprogs");
+        /** With multiple mount protection, the kernel refuses a mount on a second machine. */
+        EXT4("e2fsprogs", "-q -O mmp"),
+        XFS("xfsprogs", "-q");
 
         private final String debianPackage;
+        private final String options;
 
-        Type(String debianPackage) {
+        Type(String debianPackage, String options) {
             this.debianPackage = debianPackage;
+            this.options = options;
         }
 
         @Override
@@ -62,8 +67,11 @@ public record Formatting(Optional<Type> wanted, BooleanSupplier hasData) {
                 wanted.orElseThrow(() -> refusal("is blank: add --format ext4 or --format xfs"));
         new Tool("mkfs." + type, type.debianPackage).run("-V"); // names a missing package
         // In its own session, mkfs survives Ctrl-C and a logout. Half a file system is not blank.
-        new Tool("setsid", "util-linux")
-                .run("--wait", "flock", disk.toString(), "mkfs." + type, "-q", disk.toString());
+        List<String> words =
+                new ArrayList<>(List.of("--wait", "flock", disk.toString(), "mkfs." + type));
+        words.addAll(List.of(type.options.split(" ", -1)));
+        words.add(disk.toString());
+        new Tool("setsid", "util-linux").run(words.toArray(String[]::new));
         return type.toString();
     }
 

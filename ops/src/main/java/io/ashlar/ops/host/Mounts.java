@@ -106,10 +106,11 @@ public record Mounts(Function<Path, Optional<NbdDevice>> configuredDevice) {
                                             "has not attached this volume to " + device));
             type = formatting.apply(export).prepare(Path.of(device.toString()));
         } catch (StorageException e) {
+            // Otherwise the unit would take the volume whenever its present user reconnects.
             if (created) {
-                unmount(
-                        volume); // or the unit would take the volume whenever its present user
-                                 // reconnects
+                unmount(volume);
+            } else if (!listed && attached(volume).isEmpty()) {
+                Systemctl.run("stop", unit.name());
             }
             throw e;
         }

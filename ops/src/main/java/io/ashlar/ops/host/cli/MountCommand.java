@@ -61,10 +61,7 @@ public final class MountCommand implements Runnable {
     @Override
     public void run() {
         if (!MOUNTS.isConfigured(volume)) {
-            // The unit would only log a refusal, and try again.
-            Ownership trial =
-                    new Ownership(connector(), this::addresses, Ownership.openerOf("ashlar-mount"));
-            trial.release(trial.take(volume, /* shared= */ false));
+            checkAvailable();
         }
         session.print(
                 MOUNTS.add(
@@ -73,6 +70,18 @@ public final class MountCommand implements Runnable {
                         attachOptions(),
                         export -> connector().probe(addresses(), export),
                         this::formatting));
+    }
+
+    /** The unit would only log a refusal, and try again. */
+    private void checkAvailable() {
+        Ownership trial =
+                new Ownership(connector(), this::addresses, Ownership.openerOf("ashlar-mount"));
+        String export = trial.take(volume, /* shared= */ false);
+        if (export.equals(volume)) {
+            var _ = connector().probe(addresses(), export);
+        } else {
+            trial.release(export);
+        }
     }
 
     private NbdConnector connector() {

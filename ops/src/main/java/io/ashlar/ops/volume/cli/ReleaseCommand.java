@@ -55,6 +55,11 @@ public final class ReleaseCommand implements Runnable {
                             .formatted(name, owners));
         }
         owned.forEach(row -> new VolumePublication(session, name).fence(row.node(), row.number()));
+        // An owner may have rebooted meanwhile, and then has a new grant.
+        Optional<String> remaining = session.volume(name).volume().publications().obstacle(name);
+        if (remaining.isPresent()) {
+            throw new StorageException(ErrorCode.IN_USE, remaining.get());
+        }
         session.warnings().accept("fenced " + owners);
         session.print(new DoneReport("released", name));
     }
