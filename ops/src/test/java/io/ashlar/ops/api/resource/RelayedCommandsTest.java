@@ -33,7 +33,7 @@ class RelayedCommandsTest {
             RemoveStore ReportCertificates ReportDevice ReportPeriod ReportRemote ReportRollback
             RestoreMachines ReturnServer RevokeJoinToken RevokeToken ServePeer
             SetDeviceClass SetDeviceSlow SetHostVolumes SetRemote SetStore SnapshotTaken
-            StartDrill StartJob StartOperation StartRewrite SwitchBalancer UpdateOperation
+            StartDrill StartJob StartOperation StartRewrite SwitchBalancer TakeVolume UpdateOperation
             UpdateRewrite
             RenewToken ConfirmHostKey CreateHostKey RemoveHostKey RotateHostKey
             ChangeVerification
