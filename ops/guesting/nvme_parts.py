@@ -89,6 +89,11 @@ PROXMOX = Programs(
      "lvm2", "netbase"))
 OS_BRICK = InstalledSystem("os-brick", (*SYSTEMD.packages, "python3-os-brick"))
 HOST_KEYS = InstalledSystem("host-keys", (*OS_BRICK.packages, "keyutils", "ktls-utils", "perl"))
+# Not libvirt-daemon-system: its network driver would add a bridge and firewall rules.
+LIBVIRT = InstalledSystem(
+    "libvirt",
+    ("systemd", "libvirt-daemon", "libvirt-daemon-driver-qemu", "libvirt-daemon-log",
+     "libvirt-clients", "qemu-system-x86", "qemu-guest-agent", "python3", "iproute2"))
 
 
 def kernel(version: str) -> pathlib.Path:
