@@ -2,12 +2,17 @@
 first line says what it shows."""
 
 import contextlib
+import functools
 import json
+import os
+import subprocess
+import tempfile
 import threading
 import time
 
+import parts
 import shared_root
-from cluster import Failed, run
+from cluster import Failed, run, until
 from guest import Guest
 from stage import QemuIo, Writing, recipe
 
@@ -165,75 +170,44 @@ def moved(guest):
     return guest.await_aside("goes on over").partition("/dev")[2].partition(" ")[2]
 
 
-# ---------------------------------------------------------------- an address that moves
-
-FLOATING_PORT = 10809
-
+# ---------------------------------------------------------------- the relay
 
 @contextlib.contextmanager
-def client_machine(network):
-    """A namespace on the cluster's bridge, which finds out within seconds when a machine is gone."""
-    name, port = f"{network['bridge']}-client", f"{network['bridge']}c"
-    prefix = network["processes"]["server-1"]["address"].rsplit(".", 1)[0]
-    run("ip", "netns", "add", name)
-    try:
-        run("ip", "link", "add", port, "type", "veth", "peer", "name", "eth0", "netns", name)
-        run("ip", "link", "set", port, "master", network["bridge"], "up")
-        run("ip", "-n", name, "address", "add", f"{prefix}.201/24", "dev", "eth0")
-        run("ip", "-n", name, "link", "set", "eth0", "up")
-        run("ip", "netns", "exec", name, *recipe("sysctl -w net.ipv4.tcp_keepalive"))
-        yield name, f"{prefix}.200"
-    finally:
-        run("ip", "netns", "delete", name)
+def running_relay(stage, servers):
+    """Returns the relay's socket."""
+    with tempfile.TemporaryDirectory() as scratch, open(stage.directory / "relay.log", "wb") as log:
+        path = f"{scratch}/nbd.sock"
+        addresses = ",".join("{}:{}".format(*stage.address(server)) for server in servers)
+        process = subprocess.Popen([parts.OPS / "bin" / "ashlar", "relay", "--socket", path, "--state-dir",
+                                    scratch, "--server", addresses], stdout=log, stderr=log)
+        try:
+            until("the relay listens", lambda: os.path.exists(path), START_SECONDS)
+            yield path
+        finally:
+            process.kill()
+            process.wait()
 
 
-@scenario("--netns", "--server-option=--nbd-also", f"--server-option=0.0.0.0:{FLOATING_PORT}",
-          sabotage=("the address does not move", r"qemu-io: nothing within"))
-def floating_address(stage):
-    """qemu-io on a machine of its own writes to an address that moves from server to server: while all
-    are well, after a kill -9, and after the server's machine was cut off"""
+@scenario(*SHARED_CLUSTER, sabotage=("the relay knows one server", r"qemu-io: nothing within"))
+def relay(stage):
+    """qemu-io writes through the relay while its server is killed, frozen, and cut off"""
     cluster = stage.cluster
     cluster.ashlar("volume", "create", stage.volume, "--size", "16MiB")
-    with client_machine(cluster.env["network"]) as (namespace, address):
-
-        def on(server, start):
-            run("ip", "netns", "exec", cluster.place(server)["namespace"],
-                *recipe(start, address=address))
-
-        def take(server):
-            if stage.sabotaged and server != "server-1":
-                return
-            on(server, "ip address add")
-            on(server, "arping")
-
-        def leave(server):
-            on(server, "ip address delete")
-
-        take("server-1")
-        client = QemuIo(recipe("-blockdev", volume=stage.volume, host=address, port=FLOATING_PORT)[1],
-                        stage.patience, inside=("ip", "netns", "exec", namespace))
+    with running_relay(stage, cluster.servers[:1] if stage.sabotaged else cluster.servers) as path:
+        options = recipe("-blockdev driver=nbd,server.type=unix", volume=stage.volume)[1]
+        client = QemuIo(options.replace("/run/ashlar/nbd.sock", path), stage.patience)
         try:
             client.done()
             writes = Writes(client)
             stage.say(f"undisturbed: {writes.longest(lambda: None):.2f} s for the longest write")
-
-            def hand_over():
-                take("server-2")
-                leave("server-1")
-            stage.say(f"moved while both servers are well: {writes.longest(hand_over):.2f} s")
-
-            def after_kill():
-                cluster.kill("server-2")
-                leave("server-2")
-                take("server-3")
-            stage.say(f"kill -9, then moved: {writes.longest(after_kill):.2f} s")
-            cluster.restart("server-2")
-            cluster.await_in_sync(stage.volume)
-
-            def after_cut():
-                cluster.cut("server-3")
-                take("server-1")
-            stage.say(f"cut off, then moved: {writes.longest(after_cut):.2f} s")
+            for fault, repair in ((cluster.kill, cluster.restart), (cluster.freeze, cluster.thaw),
+                                  (cluster.cut, cluster.mend_links)):
+                server, = cluster.volume(stage.volume)["clients"][0]["servers"]
+                stage.say(f"{fault.__name__} {server}: {writes.longest(functools.partial(fault, server)):.2f} s")
+                repair(server)
+                cluster.await_in_sync(stage.volume)
+                until("the client has one server",
+                      lambda: len(cluster.volume(stage.volume)["clients"][0]["servers"]) == 1, stage.patience)
             writes.check()
         finally:
             client.close()

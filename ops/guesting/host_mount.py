@@ -10,12 +10,13 @@ from collections.abc import Callable, Iterator
 import parts
 from attach_unit import INSTALL, UNIT, check_kernel_log, disk_with_package
 from attached import scenario
-from cluster import Failed
+from cluster import Failed, run
 from stage import PAGE, Stage
 from systemd_host import LOOPBACK_GATEWAY, Machine, booted, page_blocks
 
 # One command may start three JVMs in the emulated machine.
 LIMIT = 600
+RELAY = "ashlar-relay.service"
 
 Shell = Callable[[str], str]
 
@@ -44,7 +45,7 @@ def join(stage: Stage, do: Shell) -> None:
 
 def fail_over(stage: Stage, do: Shell) -> None:
     def connected() -> str:
-        log = do(f"journalctl --sync && journalctl -b -o cat -u {UNIT}")
+        log = do(f"journalctl --sync && journalctl -b -o cat -u {UNIT} -u {RELAY}")
         port = re.findall(r"(?:served by|new connection to) [\d.]+:(\d+)", log)[-1]
         return next(name for name, own in ports(stage).items() if own == port)
 
@@ -52,10 +53,10 @@ def fail_over(stage: Stage, do: Shell) -> None:
     stage.cluster.freeze(frozen)
     do("await_writes")
     stage.cluster.thaw(frozen)
-    do(f"systemctl kill --signal KILL {UNIT} && await_writes")
+    do(f"systemctl kill --signal KILL {RELAY} && await_writes")
     stage.cluster.kill(connected())
     do("await_writes")
-    stage.say("the writer continues through a frozen server, a killed unit and a killed server")
+    stage.say("the writer continues through a frozen server, a killed relay and a killed server")
 
 
 def write_without_free_memory(stage: Stage, do: Shell) -> None:
@@ -69,7 +70,7 @@ def write_without_free_memory(stage: Stage, do: Shell) -> None:
 def owners(stage: Stage) -> list[str]:
     """Returns the exports of the volume's owners."""
     shown = json.loads(ashlar(stage, "volume", "show", "db", "-o", "json"))
-    return [row["export"] for row in shown["publications"] if row.get("ownerSince")]
+    return [row["export"] for row in shown["publications"] if row.get("owner")]
 
 
 def expect_owners(stage: Stage, when: str, *wanted: str) -> None:
@@ -135,12 +136,12 @@ def host_mount(stage: Stage) -> None:
 
 @scenario("--secure", slow=True)
 def host_owner(stage: Stage) -> None:
-    """a host owns its mounted volume. It keeps its grant when the unit restarts, takes the volume
+    """a host owns its mounted volume. It keeps its grant when its units restart, takes the volume
     again after a power cut, and does not after it was fenced"""
     with writing_host(stage) as (machine, do):
         grant, = owners(stage)
-        do(f"systemctl restart {UNIT} && await_writes && systemctl stop writer && sync")
-        expect_owners(stage, "after a restart of the unit", grant)
+        do(f"systemctl restart {UNIT} {RELAY} && await_writes && systemctl stop writer && sync")
+        expect_owners(stage, "after a restart of the units", grant)
         expect(do, "! ashlar attach db --device /dev/nbd1 2>&1", "is in use by nbd0 on machine")
         ashlar(stage, "volume", "rename", "db", "db2")
         expect(do, "! ashlar attach db2 --device /dev/nbd0 2>&1", "nbd0")
@@ -173,4 +174,53 @@ def host_mount_faults(stage: Stage) -> None:
         write_without_free_memory(stage, do)
         fail_over(stage, do)
         do("systemctl stop writer && sync && echo 3 >/proc/sys/vm/drop_caches")
+        stage.say(f"all {do('verify_files')} synced files are right")
+
+
+def snapshot(stage: Stage, name: str) -> tuple[str, bool]:
+    """Takes one, and returns its consistency, and whether its journal needs to be replayed."""
+    taken = json.loads(ashlar(stage, "snapshot", "create", f"db@{name}", "-o", "json"))
+    with tempfile.TemporaryDirectory() as scratch:
+        ashlar(stage, "volume", "export", f"db@{name}", f"{scratch}/image")
+        replays = "needs_recovery" in run("dumpe2fs", "-h", f"{scratch}/image")
+        if not replays:
+            run("e2fsck", "-f", "-n", f"{scratch}/image")
+    return taken["snapshots"][0]["consistency"], replays
+
+
+def expect_snapshot(stage: Stage, name: str, *wanted: object) -> None:
+    if (found := snapshot(stage, name)) != wanted:
+        raise Failed(f"the snapshot '{name}' is {found}, and not {wanted}")
+
+
+@scenario("--secure", slow=True)
+def host_freeze(stage: Stage) -> None:
+    """a host freezes its busy ext4 for a snapshot, and runs the volume's hook. The file system
+    thaws although the metadata group and the relay are killed during a freeze"""
+    hook = "/etc/ashlar/freeze.d/db"
+    with writing_host(stage) as (_, do):
+        expect_snapshot(stage, "frozen", "file-system", False)
+        ashlar(stage, "volume", "label", "db", "freeze=off")
+        expect_snapshot(stage, "unfrozen", "crash", True)
+        ashlar(stage, "volume", "label", "db", "freeze-")
+        stage.say("only a snapshot without a freeze needs its journal replayed")
+
+        do(f"mkdir /etc/ashlar/freeze.d && printf '%s\\n' '#!/bin/sh' 'echo $1 >>/srv/db/calls'"
+           f" 'while [ -e /tmp/wait ]; do sleep 0.1; done' >{hook} && chmod +x {hook}")
+        expect_snapshot(stage, "prepared", "application", False)
+        expect(do, "paste -s -d , /srv/db/calls", "freeze,thaw")
+
+        # The freeze then lasts until its deadline, because no snapshot can be taken.
+        do("touch /tmp/wait && rm /srv/db/calls")
+        ashlar(stage, "snapshot", "create", "db@late", "--no-wait")
+        do("until [ -e /srv/db/calls ]; do sleep 0.1; done")
+        for peer in ("metadata-1", "metadata-2", "metadata-3"):
+            stage.cluster.kill(peer)
+        do("rm /tmp/wait && while timeout 1 sh -c 'touch /srv/db/probe & wait'; do sleep 0.1; done"
+           f" && systemctl kill --signal STOP {RELAY} && sleep 12"
+           f" && systemctl kill --signal KILL {RELAY} && await_writes")
+        stage.cluster.start_all()
+        stage.say("without the metadata group and the relay, the file system thaws by itself")
+        expect_snapshot(stage, "again", "application", False)
+        do("systemctl stop writer && sync && dmesg -C")
         stage.say(f"all {do('verify_files')} synced files are right")

@@ -30,7 +30,7 @@ def report(stage: Stage, *words: str) -> Any:
 
 def owners(stage: Stage) -> list[str]:
     publications = report(stage, "volume", "show", VOLUME)["publications"]
-    return [row["node"] for row in publications if row.get("ownerSince")]
+    return [row["node"] for row in publications if row.get("owner")]
 
 
 def await_owners(stage: Stage, when: str, *wanted: Hypervisor) -> None:

@@ -69,12 +69,24 @@ def proxmox(stage: Stage) -> None:
 
 @scenario(*CLUSTER, slow=True)
 def proxmox_hosts(stage: Stage) -> None:
-    """a disk of the Proxmox plugin is active on two hosts. One rolls it back while the other is
-    alive, and again after the other has died"""
+    """a second host of the Proxmox plugin gets a disk only for a migration, or from high
+    availability. One rolls it back while the other is alive, and again after the other has died"""
     with serve_api(stage) as api, boot(stage, api) as node, boot(stage, api, 1) as other:
         disk = node.allocate(100)
         node.write(disk, "A")
         node.call("volume_snapshot", disk, "first")
+        other.refused("is active on the node", "activate_volumes", [disk])
+        other.configure_guest(100, disk)
+        other.refused("is active on the node", "activate_volumes", [disk])
+        node.write(disk, "A")
+        expect("after two refusals", api.inventory()[0], "vm-100-disk-0*")
+        other.host.do("mkdir /debian/etc/pve/ha && echo 'vm: 100' >/debian/etc/pve/ha/resources.cfg")
+        other.expect_content(disk, "A")
+        expect("after a takeover", api.inventory()[0], "vm-100-disk-0*")
+        stage.say("a second host is refused, unless high availability has moved the guest")
+
+        for host in (node, other):
+            host.configure_guest(100, disk, "lock: migrate")
         other.write(disk, "B")
         node.expect_content(disk, "B")
         node.call("volume_snapshot_rollback", disk, "first")

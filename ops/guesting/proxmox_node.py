@@ -67,6 +67,12 @@ class Node:
         self.call("activate_volumes", [disk], snapshot)
         return str(self.call("path", disk, snapshot))
 
+    def configure_guest(self, vmid: int, disk: str, *settings: str) -> None:
+        """Writes the configuration of a guest of this node."""
+        directory = "/debian/etc/pve/nodes/$(hostname)/qemu-server"
+        lines = shlex.join([f"scsi0: {disk},size=8M", *settings])
+        self.host.do(f"mkdir -p {directory} && printf '%s\\n' {lines} >{directory}/{vmid}.conf")
+
     def write(self, disk: str, letter: str) -> None:
         self.host.do(f"write_block {self.activate(disk)} 1 {letter}")
 

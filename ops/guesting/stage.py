@@ -42,13 +42,13 @@ class Stage:
         self.kernel, self.faults, self.steps = kernel, faults, steps
 
     def address(self, server):
-        host, port = self.cluster.env["nbd"][server].removeprefix("nbd://").rsplit(":", 1)
+        host, port = self.cluster.env["nbd"][server].partition("://")[2].rsplit(":", 1)
         return host, int(port)
 
     def qemu_disk(self, server):
         """The page's options for a disk of qemu."""
         host, port = self.address(server)
-        words = recipe("-blockdev", volume=self.volume, host=host, port=port)
+        words = recipe("-blockdev driver=nbd,server.type=inet", volume=self.volume, host=host, port=port)
         return [word.replace("reconnect-delay=60,", "") for word in words] if self.sabotaged else words
 
     def kill(self, server):

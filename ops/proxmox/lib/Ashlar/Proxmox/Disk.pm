@@ -10,6 +10,7 @@ use File::Path    qw(make_path);
 use Sys::Hostname qw(hostname);
 
 use Ashlar::Proxmox::Api;
+use Ashlar::Proxmox::Guests;
 use Ashlar::Proxmox::Nvme;
 
 # The prefix keeps Proxmox's snapshots apart from those of schedules and backups.
@@ -85,10 +86,25 @@ sub remove_label {
 
 # The publication is shared, because a migration activates the disk on two hosts.
 sub _publish {
-    my ($self, $snapshot) = @_;
+    my ($self, $snapshot, %fields) = @_;
     return $self->_request(
         POST => '/publications' . _query($snapshot),
-        body => { node => $self->_host, shared => \1 });
+        body => { node => $self->_host, shared => \1, %fields });
+}
+
+# Lets this node keep its new publication only if no other node may write to the disk. Each node
+# publishes before it looks, so at least one of two sees the other.
+sub _exclude_others {
+    my ($self) = @_;
+    return if $self->{name} =~ /\Abase-/;    # a template is only read
+    my @others = grep { $_->{node} ne $self->_host && !$_->{readOnly} } $self->{api}->list("$self->{url}/publications");
+    return if !@others || ($self->show->{labels}{access} // q{}) eq 'shared';
+    my $claim = Ashlar::Proxmox::Guests::claim($self->@{qw(storeid name)});
+    return if $claim eq 'join' && @others == 1;
+    return $self->_publish(undef, only => \1) if $claim eq 'take';
+    $self->deactivate;
+    die "Ashlar: $self->{name} is active on the node $others[0]{node}: stop its guest there, or fence that node with"
+        . " 'ashlar volume unpublish $self->{prefix}$self->{name}'\n";
 }
 
 # Returns the path.
@@ -97,6 +113,7 @@ sub activate {
     my $link   = $self->_link($snapshot);
     my $target = $self->_publish($snapshot)->{nvme};
     my $is_new = !Ashlar::Proxmox::Nvme::is_connected($target->{subsystem});
+    $self->_exclude_others if $is_new && !$snapshot;
     my $device = Ashlar::Proxmox::Nvme::attach($target, $self->{auth});
     Ashlar::Proxmox::Nvme::declare_new($device) if $is_new && !$snapshot;
 

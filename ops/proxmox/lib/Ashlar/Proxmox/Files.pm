@@ -8,15 +8,22 @@ use warnings;
 use Exporter qw(import);
 use Fcntl    qw(O_CREAT O_TRUNC O_WRONLY);
 
-our @EXPORT_OK = qw(read_line write_file);
+our @EXPORT_OK = qw(read_line read_text write_file);
+
+# Returns the bytes of a file, or an empty string if it cannot be read.
+sub read_text {
+    my ($path) = @_;
+    open my $file, '<:raw', $path or return q{};
+    my $text = do { local $/ = undef; <$file> } // q{};
+    close $file or return q{};
+    return $text;
+}
 
 # Returns the first line of an ASCII text that is neither empty nor a comment, or an empty string if
 # there is none or the file cannot be read. An editor may have saved it as UTF-16, or with a byte-order mark.
 sub read_line {
     my ($path) = @_;
-    open my $file, '<:raw', $path or return q{};
-    my $text = do { local $/ = undef; <$file> } // q{};
-    close $file or return q{};
+    my $text = read_text($path);
     $text =~ s/\A (?: \xEF\xBB\xBF | \xFF\xFE | \xFE\xFF )//x;
     $text =~ tr/\r\0/\n/d;
     my ($line) = $text =~ /^\h*([^#\s].*?)\h*$/m;

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.coordinator;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.Consistency;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.journal.Position;
@@ -84,10 +85,15 @@ final class SnapshotTaker {
         return !planned.isEmpty();
     }
 
-    /** Takes the planned snapshots once every extent is active and all devices have space. */
+    /**
+     * Takes the planned snapshots that wait for no freeze, once every extent is active and all
+     * devices have space.
+     */
     void take() {
         for (SnapshotRow row : planned) {
-            if (!begun.containsKey(row.id()) && (isHeld(row) || possible(row))) {
+            if (!begun.containsKey(row.id())
+                    && row.consistency() != Consistency.REQUESTED
+                    && (isHeld(row) || possible(row))) {
                 begun.put(row.id(), row);
                 if (row.group().isPresent()) {
                     groups.begin(row);

@@ -12,12 +12,12 @@ import io.ashlar.dataplane.nbd.protocol.Handshake;
 import io.ashlar.dataplane.nbd.protocol.HandshakeEffect;
 import io.ashlar.dataplane.nbd.protocol.HandshakeInput;
 import io.ashlar.dataplane.nbd.protocol.HandshakeReader;
-import io.ashlar.dataplane.nbd.protocol.OwnerRequest;
 import io.ashlar.dataplane.nbd.protocol.Session;
 import io.ashlar.dataplane.nbd.protocol.SourceOffer;
 import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.ExportInfo;
+import io.ashlar.dataplane.volume.OwnerRequest;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.dataplane.volume.SourceUser;
 import io.netty.buffer.ByteBuf;
@@ -182,28 +182,16 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
                 if (handshake.sourceOffer().isPresent()) {
                     findSourceUser(handshake.sourceOffer().get(), found);
                 } else if (handshake.endsLossReports()) {
-                    service.directory().endLossReports(name, found);
+                    service.directory().endLossReports(name, client.address(), found);
                 } else {
                     find(name, found);
                 }
             }
             case HandshakeEffect.AttachExport(String name) -> attach(name);
-            case HandshakeEffect.TakeVolume(OwnerRequest request) -> {
+            case HandshakeEffect.Forward(OwnerRequest request) -> {
                 clientWaits();
                 service.directory()
-                        .take(
-                                request.export(),
-                                request.opener(),
-                                request.shared(),
-                                answer(HandshakeInput.OwnerChanged::new));
-            }
-            case HandshakeEffect.ReleaseVolume(OwnerRequest request) -> {
-                clientWaits();
-                service.directory()
-                        .release(
-                                request.export(),
-                                request.opener(),
-                                answer(HandshakeInput.OwnerChanged::new));
+                        .answer(request, client.address(), answer(HandshakeInput.Answered::new));
             }
             case HandshakeEffect.StartTls() -> startTls();
             case HandshakeEffect.BeginTransmission(Session session) -> transmit(session);
@@ -243,7 +231,11 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     private void attach(String name) {
         clientWaits();
         Consumer<AttachedVolume> move = volume -> channel.eventLoop().execute(() -> moveTo(volume));
-        service.directory().attach(name, Reply.of(move, this::failed));
+        if (access(name) == Access.READ_WRITE) {
+            service.directory().attachWriter(name, client.address(), Reply.of(move, this::failed));
+        } else {
+            service.directory().attach(name, Reply.of(move, this::failed));
+        }
     }
 
     private void moveTo(AttachedVolume volume) {

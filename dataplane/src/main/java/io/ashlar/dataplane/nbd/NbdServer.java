@@ -129,7 +129,7 @@ public final class NbdServer implements AutoCloseable {
     }
 
     /** A connection to a volume. */
-    public record Attachment(VolumeId volume, SocketAddress address) {}
+    public record Attachment(VolumeId volume, SocketAddress address, boolean readOnly) {}
 
     /** Returns the connections to volumes, without those to snapshots. Thread-safe. */
     public List<Attachment> attachments() {

@@ -8,6 +8,7 @@ import io.ashlar.dataplane.front.InputBuffer;
 import io.ashlar.dataplane.front.ServerClosing;
 import io.ashlar.dataplane.front.Window;
 import io.ashlar.dataplane.loop.Wakefulness;
+import io.ashlar.dataplane.nbd.protocol.Access;
 import io.ashlar.dataplane.nbd.protocol.Session;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.netty.buffer.ByteBuf;
@@ -119,7 +120,12 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter
                 .id()
                 .filter(_ -> !detached && SnapshotName.of(session.export()).isEmpty())
                 .ifPresent(id ->
-                        attachments.put(channel, new NbdServer.Attachment(id, client.address())));
+                        attachments.put(
+                                channel,
+                                new NbdServer.Attachment(
+                                        id,
+                                        client.address(),
+                                        session.access() != Access.READ_WRITE)));
         volume.onLost(() -> drop("volume '" + volume.info().name() + "' is served elsewhere"));
         volume.onRollCall(this::leaveIfClosed);
         volume.onWritesWait(window::suspend);

@@ -224,7 +224,7 @@ public final class StorageServer implements AutoCloseable {
                 new ClientResources(
                         limits.inFlight(), VolumeLoads.standard(hosted.activity()), metrics);
         VolumeOpener opener = new VolumeOpener(client, placements);
-        exports = new VolumeCatalog(client, placements, opener);
+        exports = new VolumeCatalog(client, placements, opener, self.server());
         NbdServer nbd =
                 closing(
                         new NbdServer(

@@ -1,8 +1,8 @@
 package io.ashlar.dataplane.volume;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.id.Opener;
 import io.ashlar.common.id.VolumeId;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.UUID;
 
@@ -23,29 +23,25 @@ public interface VolumeDirectory {
     void attach(String name, Reply<AttachedVolume> reply);
 
     /**
+     * Like {@link #attach}, for a client that may write. Without a publication, it fails with
+     * {@code IN_USE} while a writer on another machine is attached.
+     */
+    default void attachWriter(String name, SocketAddress client, Reply<AttachedVolume> reply) {
+        attach(name, reply);
+    }
+
+    /**
      * Stops reporting a volume's past losses, because all earlier clients of this export have ended
      * (protocol.md, "New clients"). Fails with {@code HELD} if a client of another export may still
      * be due a report.
      */
-    default void endLossReports(String name, Reply<ExportInfo> reply) {
+    default void endLossReports(String name, SocketAddress client, Reply<ExportInfo> reply) {
         find(name, reply);
     }
 
-    /**
-     * Makes an opener the owner of a volume (protocol.md, "Owners"), and replies with the export
-     * that it must attach. That is the volume's name if owners are not recorded. Fails with {@code
-     * IN_USE} if another client has the volume.
-     */
-    default void take(String volume, Opener opener, boolean shared, Reply<String> export) {
-        export.done(volume);
-    }
-
-    /**
-     * Ends the publication that an export names, if this opener owns it. Replies with the volume's
-     * name.
-     */
-    default void release(String export, Opener opener, Reply<String> volume) {
-        volume.done(export);
+    /** Answers an owner's request. A directory that records no owners replies with no lines. */
+    default void answer(OwnerRequest request, SocketAddress client, Reply<List<String>> reply) {
+        reply.done(List.of());
     }
 
     /**

@@ -141,7 +141,7 @@ final class ReleasedOwnerIsFenced {
                     .ask(new Query.ReportClients(server.id(), server.nonce(), List.of()));
         }
         UUID id = new UUID(0x0DD, machine);
-        Opener opener = new Opener("host-" + machine, id, id, "nbd0", id);
+        Opener opener = new Opener("host-" + machine, id, id, "nbd0", id, "");
         Answer answer = world.metadata().own(new Command.TakeVolume(volume.id(), opener, false));
         if (!(answer instanceof Answer.Volume(VolumeView view))) {
             throw new Violation(NAME, opener + " is refused: " + answer);

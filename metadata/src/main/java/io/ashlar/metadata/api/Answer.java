@@ -22,6 +22,7 @@ import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.FoundSnapshot;
+import io.ashlar.metadata.model.Freeze;
 import io.ashlar.metadata.model.Hold;
 import io.ashlar.metadata.model.HostKeyRow;
 import io.ashlar.metadata.model.HostPaths;
@@ -542,6 +543,9 @@ public sealed interface Answer {
      * @param complete whether every live server has reported its clients to this leader
      */
     record Clients(List<AttachedClient> clients, boolean complete) implements Answer {}
+
+    /** The snapshots that wait for their volumes' owners. */
+    record Freezes(List<Freeze> freezes) implements Answer {}
 
     /**
      * What the leader knows of a Kubernetes node.

@@ -7,6 +7,7 @@ import io.ashlar.common.config.MachineList;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.Consistency;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
@@ -196,9 +197,19 @@ public sealed interface Command {
      * It is refused with {@code IN_USE} if the volume is published to another, and with {@code
      * CONFLICT} while clients without a publication are attached. Answered with {@code Volume}.
      *
-     * @param shared as for {@link PublishVolume}
+     * @param migration whether the opener is the destination of a live migration, which may join
+     *     the source as a second owner
      */
-    record TakeVolume(VolumeId volume, Opener opener, boolean shared) implements Command {}
+    record TakeVolume(VolumeId volume, Opener opener, boolean migration) implements Command {}
+
+    /**
+     * Records a step of the freeze for a snapshot. It is refused with {@code CONFLICT} if the
+     * snapshot is not at the step before.
+     *
+     * @param failure why the snapshot is only crash-consistent; empty if that needs no notice
+     */
+    record RecordFreeze(VolumeId volume, SnapshotId snapshot, Consistency next, String failure)
+            implements Command {}
 
     /**
      * Deletes a volume. Its servers delete its mirrors once the cluster's undelete period has

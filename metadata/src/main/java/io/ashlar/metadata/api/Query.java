@@ -454,6 +454,17 @@ public sealed interface Query {
         }
     }
 
+    /**
+     * Asks whether a client without a publication may write, and counts it as attached if so. It is
+     * refused with {@code CONFLICT} while such a client on another machine is attached.
+     *
+     * @param migration whether it is the destination of a live migration, which is always admitted
+     */
+    record AdmitClient(AttachedClient client, boolean migration) implements Query {}
+
+    /** Lists the snapshots that wait for a freeze. The answer is {@link Answer.Freezes}. */
+    record ListFreezes() implements Query {}
+
     /** Lists the clients of these volumes. The answer is {@link Answer.Clients}. */
     record ListClients(List<VolumeId> volumes) implements Query {
         /** Copies the list. */

@@ -95,6 +95,9 @@ public final class Catalog implements MetadataClient {
         if (query instanceof Query.ReportClients clients) {
             reachability.heard(clients);
         }
+        if (query instanceof Query.AdmitClient client) {
+            return reachability.admit(tables, client, nanos());
+        }
         if (query instanceof Query.ReportSizes sizes) {
             return reachability.heard(sizes);
         }
@@ -114,7 +117,7 @@ public final class Catalog implements MetadataClient {
 
     private GroupState group(Optional<Problem> unprotected) {
         long nowMillis = clock.getAsLong();
-        reachability.pollPaths(tables, nowMillis * 1_000_000);
+        reachability.poll(tables, nowMillis * 1_000_000);
         Map<ServerId, ServerReport> reports = reachability.reports(tables);
         LeaderView.Findings findings =
                 new LeaderView.Findings(

@@ -189,6 +189,11 @@ public final class Chronicle {
             case Event.SnapshotDeleted e -> snapshot(e);
             case Event.SnapshotGivenUp e ->
                     snapshot(NewsKind.SNAPSHOT_FAILED, e.volume(), e.snapshot(), e.reason());
+            case Event.FreezeRecorded e ->
+                    e.failure().isEmpty()
+                            ? NOTHING
+                            : snapshot(
+                                    NewsKind.FREEZE_FAILED, e.volume(), e.snapshot(), e.failure());
             case Event.SnapshotExpired e -> expired(e);
             case Event.ScheduleFailed e -> failed(e);
             case Event.SelectorSet e -> SelectorClusterEvents.set(e);

@@ -41,7 +41,7 @@ public final class Reachability {
     private record LastReport(long nonce, ServerReport report) {}
 
     private final Map<ServerId, LastReport> lastReports = new HashMap<>();
-    private final Map<ServerId, Query.ReportClients> clients = new HashMap<>();
+    private final ClientLedger clients = new ClientLedger();
     private final SizeLedger sizes;
     private final PathLedger paths = new PathLedger();
 
@@ -58,7 +58,7 @@ public final class Reachability {
     /** Discards all reports after an election. */
     public synchronized void restart() {
         lastReports.clear();
-        clients.clear();
+        clients.restart();
         sizes.restart();
         paths.restart();
     }
@@ -69,8 +69,13 @@ public final class Reachability {
     }
 
     /** Records the clients that a server reports. */
-    public synchronized void heard(Query.ReportClients report) {
-        clients.put(report.server(), report);
+    public void heard(Query.ReportClients report) {
+        clients.add(report);
+    }
+
+    /** Admits or refuses a writer without a publication, at a monotonic time in nanoseconds. */
+    public Answer admit(TablesView tables, Query.AdmitClient query, long now) {
+        return clients.admit(tables, query, now);
     }
 
     /** Records the sizes that a server reports, and returns the answer for it. */
@@ -90,12 +95,14 @@ public final class Reachability {
     }
 
     /**
-     * Notes which paths NVMe hosts have lost. Call it before {@link #reports}.
+     * Notes which paths NVMe hosts have lost, and which clients have left. Call it before {@link
+     * #reports}.
      *
      * @param now a monotonic time in nanoseconds
      */
-    public void pollPaths(TablesView tables, long now) {
+    public void poll(TablesView tables, long now) {
         paths.poll(tables, now);
+        clients.poll(now);
     }
 
     /**
@@ -124,10 +131,9 @@ public final class Reachability {
     }
 
     private ServerReport withClients(ServerRow server, ServerReport report) {
-        Query.ReportClients known = clients.get(server.id());
-        return known == null || known.nonce() != server.nonce()
-                ? report
-                : report.withLoad(report.load().withClients(known.clients()));
+        return clients.of(server)
+                .map(known -> report.withLoad(report.load().withClients(known)))
+                .orElse(report);
     }
 
     /**

@@ -32,6 +32,7 @@ import io.ashlar.metadata.catalog.rules.ClientLists;
 import io.ashlar.metadata.catalog.rules.CopyBudgetRule;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.DrillRule;
+import io.ashlar.metadata.catalog.rules.FreezeRule;
 import io.ashlar.metadata.catalog.rules.HoldRule;
 import io.ashlar.metadata.catalog.rules.HostKeyRule;
 import io.ashlar.metadata.catalog.rules.IdentityRule;
@@ -168,7 +169,9 @@ public final class Reader {
             case Query.ShowVolumeUsage q -> UsageLists.answer(tables, group.view(), q);
             case Query.ShowAvoided() -> new Answer.Avoidance(group.view().avoided());
             case Query.ListClients q -> ClientLists.answer(tables, group.view(), q);
-            case Query.ReportSizes _,
+            case Query.ListFreezes() -> FreezeRule.list(tables);
+            case Query.AdmitClient _,
+                    Query.ReportSizes _,
                     Query.ReportPaths _,
                     Query.ReportClients _,
                     Query.ReportProblems _ ->

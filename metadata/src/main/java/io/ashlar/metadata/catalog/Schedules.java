@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.FreezeRule;
 import io.ashlar.metadata.catalog.rules.HoldRule;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
@@ -166,6 +167,8 @@ public final class Schedules {
                     // Measure the timeout from when this leader first saw the snapshot, because
                     // wall clocks may be wrong.
                     long since = planned.computeIfAbsent(id, _ -> nanos);
+                    FreezeRule.expiry(tables, row, Duration.ofNanos(nanos - since))
+                            .ifPresent(due::add);
                     boolean manual = row.schedule() == 0;
                     boolean first = manual || inFlight.add(row.schedule());
                     Duration timeout = manual ? MANUAL_TIMEOUT : SCHEDULED_TIMEOUT;

@@ -5,6 +5,7 @@ import io.ashlar.common.config.MachineList;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.Consistency;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
@@ -271,6 +272,10 @@ public sealed interface Event {
 
     /** A snapshot was abandoned, with the others in its group. Precondition: it is planned. */
     record SnapshotGivenUp(VolumeId volume, SnapshotId snapshot, String reason) implements Event {}
+
+    /** The freeze for a snapshot has advanced. Precondition: the snapshot is at the step before. */
+    record FreezeRecorded(VolumeId volume, SnapshotId snapshot, Consistency next, String failure)
+            implements Event {}
 
     /**
      * A snapshot was deleted. If it was not taken yet, the other snapshots of its group were

@@ -176,7 +176,12 @@ public enum NewsKind {
      * A volume stopped reading from its external source. Fields: volume, other (copied or
      * abandoned), text (the source's description).
      */
-    SOURCE_ENDED;
+    SOURCE_ENDED,
+    /**
+     * A snapshot is only crash-consistent, because its freeze failed. Fields: volume, other (its
+     * name), text (the reason).
+     */
+    FREEZE_FAILED;
 
     /** Whether the field "other" has the name of the token that made the change, if one did. */
     public boolean namesToken() {

@@ -37,7 +37,7 @@ public record Publications(long changes, List<Publication> rows) {
         /** Says that it keeps others from a volume, and how to end that. */
         public String obstacle(String volume) {
             return owner.map(holder ->
-                            "volume '%s' is in use by %s: detach it there, or run 'ashlar release %1$s'"
+                            "volume '%s' is in use by %s: stop using it there, or run 'ashlar release %1$s'"
                                     .formatted(volume, holder.description()))
                     .orElse(
                             "volume '%s' is published to node '%s'; run 'ashlar volume unpublish' first"
@@ -125,8 +125,8 @@ public record Publications(long changes, List<Publication> rows) {
     }
 
     /** Returns a copy with a new owner. */
-    public Publications with(Owner owner, boolean shared) {
-        return with(new Publication(changes + 1, owner.node(), false, shared, Optional.of(owner)));
+    public Publications with(Owner owner) {
+        return with(new Publication(changes + 1, owner.node(), false, false, Optional.of(owner)));
     }
 
     private Publications with(Publication added) {

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.id.Consistency;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.value.Copy;
@@ -26,6 +27,7 @@ import java.util.Optional;
  * @param schedule the id of the schedule or job that created it and will delete it; 0 for a manual
  *     snapshot
  * @param publications the NVMe hosts that may read the snapshot. They do not restrict NBD clients
+ * @param consistency whether the volume's owner had frozen it
  */
 public record SnapshotRow(
         SnapshotId id,
@@ -39,7 +41,8 @@ public record SnapshotRow(
         boolean deleted,
         Optional<SnapshotGroup> group,
         long schedule,
-        Publications publications) {
+        Publications publications,
+        Consistency consistency) {
 
     /** Creates a manual snapshot without a parent, clones or a group. */
     public SnapshotRow(
@@ -61,7 +64,8 @@ public record SnapshotRow(
                 false,
                 Optional.empty(),
                 0,
-                Publications.NONE);
+                Publications.NONE,
+                Consistency.CRASH);
     }
 
     /** Copies the list. */
@@ -126,6 +130,11 @@ public record SnapshotRow(
     /** Returns a copy with these publications. */
     public SnapshotRow withPublications(Publications next) {
         return copy().with(SnapshotRow::publications, next).build();
+    }
+
+    /** Returns a copy with this consistency. */
+    public SnapshotRow withConsistency(Consistency next) {
+        return copy().with(SnapshotRow::consistency, next).build();
     }
 
     /** Returns a copy that is marked as deleted. */

@@ -132,6 +132,11 @@ public record VolumeRow(
         return copy().with(VolumeRow::grownIn, lease.epoch()).build();
     }
 
+    /** Whether it has the label that lets several machines write to it, none as its owner. */
+    public boolean isShared() {
+        return "shared".equals(labels.get("access"));
+    }
+
     /** Whether NBD clients reach the volume under this name. */
     public boolean answersTo(String wanted) {
         return name.equals(wanted) || formerNames.contains(wanted);

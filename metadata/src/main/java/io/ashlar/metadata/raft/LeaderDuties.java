@@ -351,6 +351,9 @@ final class LeaderDuties implements Leadership, AutoCloseable {
      */
     @Override
     public Answer complete(TablesView view, Query query, Answer answer) {
+        if (query instanceof Query.AdmitClient client) {
+            return reachability.admit(view, client, System.nanoTime());
+        }
         if (answer instanceof Answer.Handover handover) {
             synchronized (handovers) {
                 handovers.want(handover, System.nanoTime());
@@ -586,7 +589,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                         levels.of(address, now).ifPresent(level -> known.put(name, level));
                     }
                 });
-        reachability.pollPaths(view, now);
+        reachability.poll(view, now);
         Map<ServerId, ServerReport> reports = reachability.reports(view);
         return LeaderView.of(
                         reports,

@@ -109,7 +109,7 @@ class HostPathsTest {
                                 true));
             }
         }
-        leader.pollPaths(catalog.tables(), Duration.ofMillis(millis).toNanos());
+        leader.poll(catalog.tables(), Duration.ofMillis(millis).toNanos());
     }
 
     private void pass(Duration time) {

@@ -2,14 +2,19 @@ package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.Opener;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.AttachedClient;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -25,19 +30,21 @@ class OwnersTest extends CatalogFixture {
         db = addVolume("db", 1 << 30, 3).volume().id();
     }
 
-    private Command take(String host, int machine, int boot, String device, boolean shared) {
+    private Command take(
+            String host, int machine, int boot, String device, String guest, boolean migration) {
         Opener opener =
                 new Opener(
                         host,
                         new UUID(1, machine),
                         new UUID(machine, boot),
                         device,
-                        new UUID(3, ++requests));
-        return new Command.TakeVolume(db, opener, shared);
+                        new UUID(3, ++requests),
+                        guest);
+        return new Command.TakeVolume(db, opener, migration);
     }
 
     private Command byWeb(int boot, String device) {
-        return take("web", 1, boot, device, false);
+        return take("web", 1, boot, device, "vm", false);
     }
 
     private List<String> grants() {
@@ -52,9 +59,8 @@ class OwnersTest extends CatalogFixture {
         accepted(first);
         accepted(first);
 
-        refused(ErrorCode.IN_USE, HELD, take("mail", 2, 1, "nbd0", false));
-        refused(ErrorCode.IN_USE, HELD, take("mail", 2, 1, "nbd0", true));
-        refused(ErrorCode.IN_USE, HELD, take("web", 2, 1, "nbd0", false));
+        refused(ErrorCode.IN_USE, HELD, take("mail", 2, 1, "nbd0", "vm", false));
+        refused(ErrorCode.IN_USE, HELD, take("web", 2, 1, "nbd0", "vm", true));
         refused(ErrorCode.IN_USE, HELD, byWeb(1, "nbd1"));
         refused(
                 ErrorCode.IN_USE,
@@ -78,14 +84,77 @@ class OwnersTest extends CatalogFixture {
     }
 
     @Test
-    void ownersShareAVolumeOnlyIfAllAskForThat() {
-        accepted(take("web", 1, 1, "nbd0", true));
-        accepted(take("mail", 2, 1, "nbd0", true));
+    void onlyTheDestinationOfTheOwnersGuestBecomesASecondOwner() {
+        accepted(byWeb(1, "nbd0"));
 
-        refused(ErrorCode.IN_USE, HELD, take("news", 3, 1, "nbd0", false));
-        refused(ErrorCode.IN_USE, HELD, take("web", 3, 1, "nbd0", true));
-        accepted(take("web", 1, 2, "nbd0", true));
-        assertEquals(List.of("owner:mail:nbd0#2", "owner:web:nbd0#3"), grants());
+        refused(ErrorCode.IN_USE, HELD, take("mail", 2, 1, "qemu", "another", true));
+        refused(ErrorCode.IN_USE, HELD, take("mail", 2, 1, "qemu", "", true));
+        accepted(take("mail", 2, 1, "qemu", "vm", true));
+        refused(ErrorCode.IN_USE, HELD, take("news", 3, 1, "qemu", "vm", true));
+        refused(ErrorCode.IN_USE, "on machine 'mail'", byWeb(2, "nbd0"));
+        assertEquals(List.of("owner:web:nbd0#1", "owner:mail:qemu#2"), grants());
+        assertEquals(
+                row(db).publications().rows(),
+                imported().volumes().require(db).publications().rows());
+    }
+
+    private void markShared() {
+        accepted(new Command.SetLabels("db", Map.of("access", "shared"), Set.of()));
+    }
+
+    @Test
+    void aSharedVolumeGetsNoOwner() {
+        markShared();
+        accepted(byWeb(1, "nbd0"));
+
+        assertEquals(List.of(), grants());
+    }
+
+    @Test
+    void theLabelAdmitsNobodyBesideAnExistingOwner() {
+        accepted(byWeb(1, "nbd0"));
+        markShared();
+
+        refused(ErrorCode.IN_USE, HELD, take("mail", 2, 1, "nbd0", "", false));
+    }
+
+    private boolean admits(int server, String address, boolean migration) {
+        AttachedClient client = new AttachedClient(db, server(server), "nbd", address, false);
+        return catalog.ask(new Query.AdmitClient(client, migration)) instanceof Answer.Done;
+    }
+
+    @Test
+    void writersWithoutAPublicationComeFromOneMachine() {
+        assertTrue(admits(1, "10.0.0.7", false));
+        assertFalse(admits(2, "10.0.0.8", false), "before the first server has reported");
+        assertTrue(admits(2, "10.0.0.7", false), "a failover");
+
+        now += 3000;
+        report(1, new AttachedClient(db, server(1), "nbd", "10.0.0.7", false));
+        assertFalse(admits(1, "10.0.0.8", false));
+        assertTrue(admits(2, "10.0.0.8", true));
+        assertTrue(admits(2, "10.0.0.8", false), "after the migration was announced");
+        assertFalse(admits(2, "10.0.0.9", false));
+        markShared();
+        assertTrue(admits(2, "10.0.0.9", false));
+    }
+
+    @Test
+    void readersAndTheClientsOfDeadServersKeepNoWriterOut() {
+        report(1, new AttachedClient(db, server(1), "nbd", "10.0.0.7", true));
+        report(2, new AttachedClient(db, server(2), "nbd", "10.0.0.8", false));
+        expire(2);
+
+        assertTrue(admits(3, "10.0.0.9", false));
+    }
+
+    @Test
+    void aClientThatWasJustAdmittedIsNotFenced() {
+        forceLease(db, 1);
+        List.of(1, 2, 3).forEach(this::report);
+        assertTrue(admits(2, "10.0.0.7", false));
+
+        refused(ErrorCode.CONFLICT, "NBD client at 10.0.0.7", byWeb(1, "nbd0"));
     }
 
     @Test
@@ -100,7 +169,7 @@ class OwnersTest extends CatalogFixture {
         forceLease(db, 1);
         refused(ErrorCode.UNAVAILABLE, "not yet reported", byWeb(1, "nbd0"));
 
-        report(2, new AttachedClient(db, server(2), "nbd", "10.0.0.7"));
+        report(2, new AttachedClient(db, server(2), "nbd", "10.0.0.7", false));
         refused(ErrorCode.CONFLICT, "NBD client at 10.0.0.7", byWeb(1, "nbd0"));
 
         report(1);

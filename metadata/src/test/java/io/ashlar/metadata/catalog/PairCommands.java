@@ -7,6 +7,7 @@ import static io.ashlar.metadata.catalog.Cluster.snapshotTaken;
 
 import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.common.config.Period;
+import io.ashlar.common.id.Consistency;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.Opener;
@@ -121,7 +122,7 @@ final class PairCommands {
                 new Command.PublishVolume(name, "host", false, false),
                 new Command.PublishVolume(name, "host", true, true),
                 new Command.UnpublishVolume(name, "", 0),
-                new Command.TakeVolume(id, new Opener("web", ID, ID, "nbd0", ID), false),
+                new Command.TakeVolume(id, new Opener("web", ID, ID, "nbd0", ID, ""), false),
                 new Command.PublishVolume(name, "host", false, true, Optional.empty(), true),
                 new Command.RenameVolume(name, "renamed", true),
                 new Command.SetLabels(name, Map.of("team", "a"), Set.of(RewriteRow.LABEL)),
@@ -177,6 +178,8 @@ final class PairCommands {
                 new Command.ExpireSnapshot(id, row.id(), ""),
                 new Command.ExpireSnapshot(id, row.id(), "a full device"),
                 new Command.GiveUpSnapshot(id, row.id(), "too late"),
+                new Command.RecordFreeze(id, row.id(), Consistency.FROZEN, ""),
+                new Command.RecordFreeze(id, row.id(), Consistency.CRASH, "the hook has failed"),
                 new Command.AdvanceSnapshot(id, row.id(), epoch, SnapshotGroup.Stage.HOLDING),
                 snapshotTaken(volume, row.id(), epoch, 9));
         if (id.equals(cluster.db)) {

@@ -246,7 +246,9 @@ class SourcesTest {
         Command delete = new Command.DeleteVolume("db", false);
         for (List<AttachedClient> clients :
                 List.<List<AttachedClient>>of(
-                        List.of(new AttachedClient(cluster.db, Cluster.server(1), "nbd", "host")),
+                        List.of(
+                                new AttachedClient(
+                                        cluster.db, Cluster.server(1), "nbd", "host", false)),
                         List.of())) {
             LeaderView observed = cluster.group().observed();
             Map<ServerId, ServerReport> reports = new HashMap<>(observed.reports());

@@ -7,6 +7,7 @@ import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.Consistency;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.KnownIds;
@@ -55,6 +56,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.FailureTolerance;
 import io.ashlar.metadata.model.FlushedPosition;
 import io.ashlar.metadata.model.FoundSnapshot;
+import io.ashlar.metadata.model.Freeze;
 import io.ashlar.metadata.model.Hold;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.Holder;
@@ -453,7 +455,7 @@ public final class Samples {
                     new BackupTask("/store", "/key", new BackupTask.Keep(1, 2, 3, 4, 5)),
                     Optional.of(new Period(604_800)));
     private static final Opener OPENER =
-            new Opener("web", new UUID(1, 2), new UUID(3, 4), "nbd0", new UUID(5, 6));
+            new Opener("web", new UUID(1, 2), new UUID(3, 4), "nbd0", new UUID(5, 6), "");
     private static final SnapshotLabels SNAPSHOT_LABELS =
             new SnapshotLabels(new SnapshotKey(VOLUME, new SnapshotId(9)), LABELS);
     private static final StoreRow STORE =
@@ -509,7 +511,7 @@ public final class Samples {
                     new Delivery(
                             List.of(new Delivery.Announced("server-down", "s1")), "refused", 1));
     private static final AttachedClient CLIENT =
-            new AttachedClient(VOLUME, SERVER, "nbd", "10.0.0.9");
+            new AttachedClient(VOLUME, SERVER, "nbd", "10.0.0.9", false);
     private static final ScheduleCalendar CALENDAR =
             new ScheduleCalendar("Europe/Berlin", "sunday");
     private static final SelectorRow SELECTOR = new SelectorRow(320, LABELS, SELECTED_BACKUPS);
@@ -804,7 +806,17 @@ public final class Samples {
                 new Event.StoreSet(STORE.withKitConfirmed(true)),
                 new Event.VerificationChanged(VERIFICATION, true),
                 new Event.VolumePublished(
-                        VOLUME, Publications.NONE.with(new Owner(OPENER, 5), true)));
+                        VOLUME,
+                        new Publications(
+                                1,
+                                List.of(
+                                        new Publications.Publication(
+                                                1,
+                                                "owner:web:nbd0",
+                                                false,
+                                                true,
+                                                Optional.of(new Owner(OPENER, 5)))))),
+                new Event.FreezeRecorded(VOLUME, SNAPSHOT, Consistency.FILE_SYSTEM, "why"));
     }
 
     static List<Command> commands() {
@@ -1080,7 +1092,18 @@ public final class Samples {
                 new Command.RenewToken("ci", true),
                 new Command.FinalizeUpgrade(true),
                 new Command.ChangeVerification(VERIFICATION),
-                new Command.TakeVolume(VOLUME, OPENER, true));
+                new Command.TakeVolume(VOLUME, OPENER, true),
+                new Command.RecordFreeze(VOLUME, SNAPSHOT, Consistency.FROZEN, "why"),
+                new Command.TakeVolume(
+                        VOLUME,
+                        new Opener(
+                                "web",
+                                OPENER.machine(),
+                                OPENER.boot(),
+                                "nbd0",
+                                OPENER.request(),
+                                "vm"),
+                        true));
     }
 
     private static final ServerReport REPORT =
@@ -1297,7 +1320,11 @@ public final class Samples {
                 new Ask.Of(new Query.ListSources(Optional.empty())),
                 new Ask.Of(new Query.NodeHeartbeat("n1", List.of("10.0.0.1"))),
                 new Ask.Of(new Query.ShowNode("n1", List.of("db"))),
-                new Ask.Of(new Query.ReportProblems(7, List.of(new Problem("k", "s", "m")))));
+                new Ask.Of(new Query.ReportProblems(7, List.of(new Problem("k", "s", "m")))),
+                new Ask.Of(
+                        new Query.AdmitClient(
+                                new AttachedClient(VOLUME, SERVER, "nbd", "10.0.0.9", true), true)),
+                new Ask.Of(new Query.ListFreezes()));
     }
 
     static List<Reply> replies() {
@@ -1915,7 +1942,27 @@ public final class Samples {
                 new Reply.Answered(new Answer.NamedStores(List.of(), List.of(VERIFICATION), 9)),
                 new Reply.Answered(
                         new Answer.TablePart(
-                                List.of(new TableRow.Verification(VERIFICATION)), true)));
+                                List.of(new TableRow.Verification(VERIFICATION)), true)),
+                new Reply.Answered(
+                        new Answer.Freezes(
+                                List.of(
+                                        new Freeze(
+                                                new UUID(3, 4),
+                                                "db:1",
+                                                VOLUME,
+                                                SNAPSHOT,
+                                                new SnapshotId(2))))),
+                new Reply.Answered(
+                        new Answer.Snapshots(
+                                List.of(
+                                        new SnapshotRow(
+                                                        SNAPSHOT,
+                                                        VOLUME,
+                                                        "monday",
+                                                        512,
+                                                        AT,
+                                                        List.of(CUT))
+                                                .withConsistency(Consistency.APPLICATION)))));
     }
 
     /** Puts one row into every table. */

@@ -49,7 +49,7 @@ public final class Attachment implements AutoCloseable {
      * @param deadLimit the timeout after which requests fail if no server is reachable, in whole
      *     seconds
      * @param readOnly whether the device is read-only even if the server accepts writes
-     * @param owner whether the export is a grant of {@link Ownership}
+     * @param owner whether the export is a grant of {@link OwnedDevice}
      */
     public record Wish(
             String volume,
@@ -109,7 +109,7 @@ public final class Attachment implements AutoCloseable {
     private final ReconnectPolicy policy;
     private final HostPort first;
     private final boolean takenOver;
-    private final DriverSockets sockets = new DriverSockets();
+    private final boolean encrypted;
     private final NbdConnector connector;
     private NbdHandshake.Export attached;
 
@@ -127,8 +127,9 @@ public final class Attachment implements AutoCloseable {
                 ServerLink.first(connector, known, wish.volume(), NbdHandshake::declareNewClient);
         this.connector = connector;
         this.first = link.server();
+        this.encrypted = link.connection().encrypted();
         this.attached = link.export();
-        List<NativeSocket> links = new ArrayList<>(List.of(sockets.of(link)));
+        List<NativeSocket> links = new ArrayList<>(List.of(link.forDriver()));
         try {
             this.takenOver = connect(links);
         } finally {
@@ -170,12 +171,8 @@ public final class Attachment implements AutoCloseable {
         }
         while (links.size() < wish.links()) {
             links.add(
-                    sockets.of(
-                            ServerLink.open(
-                                    connector,
-                                    first,
-                                    wish.volume(),
-                                    NbdHandshake::declareNewClient)));
+                    ServerLink.open(connector, first, wish.volume(), NbdHandshake::declareNewClient)
+                            .forDriver());
         }
         List<Integer> descriptors = links.stream().map(NativeSocket::descriptor).toList();
         if (driver.attach(wish.device(), wish.settings(attached), descriptors)) {
@@ -201,6 +198,11 @@ public final class Attachment implements AutoCloseable {
         return attached.bytes();
     }
 
+    /** The volume's id; 0 if the server has sent none. */
+    public long volumeId() {
+        return attached.volume().orElse(0L);
+    }
+
     /** Whether the device was already attached to this volume. */
     public boolean takenOver() {
         return takenOver;
@@ -208,6 +210,9 @@ public final class Attachment implements AutoCloseable {
 
     /** Replaces failed connections until the device is detached, or {@code needed} is false. */
     public void keep(BooleanSupplier needed) {
+        if (encrypted) {
+            MemoryReclaim.exemptThread();
+        }
         boolean attached = true;
         while (attached && needed.getAsBoolean()) {
             attached =
@@ -240,9 +245,9 @@ public final class Attachment implements AutoCloseable {
     /** Returns whether the device is still attached. */
     private boolean offer(HostPort server) {
         try {
-            sockets.prepareReconnect();
+            Tunnel.awaitFailed();
             ServerLink link = ServerLink.open(connector, server, wish.volume(), _ -> {});
-            try (NativeSocket socket = sockets.of(link)) {
+            try (NativeSocket socket = link.forDriver()) {
                 attached = attached.afterReconnect(link.export(), server, wish.volume());
                 return offer(server, socket);
             }

@@ -29,6 +29,8 @@ final class Libc {
     private static final NativeFunction PRCTL = NativeFunction.named("prctl");
     private static final NativeFunction CONNECT = NativeFunction.named("connect");
     private static final NativeFunction BIND = NativeFunction.named("bind");
+    private static final NativeFunction LISTEN = NativeFunction.named("listen");
+    private static final NativeFunction ACCEPT4 = NativeFunction.named("accept4");
     private static final NativeFunction SETSOCKOPT = NativeFunction.named("setsockopt");
     private static final NativeFunction GETSOCKOPT = NativeFunction.named("getsockopt");
     private static final NativeFunction SEND = NativeFunction.named("send");
@@ -72,6 +74,14 @@ final class Libc {
         return make(arena -> BIND.call(socket, copy(arena, address), address.length, 0));
     }
 
+    static int listen(int socket, int backlog) {
+        return make(_ -> LISTEN.call(socket, backlog));
+    }
+
+    static int accept(int socket, int flags) {
+        return make(_ -> ACCEPT4.call(socket, 0, 0, flags));
+    }
+
     static int setOption(int socket, int level, int name, byte[] value) {
         return make(
                 arena -> SETSOCKOPT.call(socket, level, name, copy(arena, value), value.length, 0));
@@ -92,18 +102,26 @@ final class Libc {
     static int send(int socket, ByteBuffer bytes, int flags) {
         return make(arena -> {
             MemorySegment source = MemorySegment.ofBuffer(bytes);
-            MemorySegment copy =
-                    arena.allocateFrom(JAVA_BYTE, source, JAVA_BYTE, 0, source.byteSize());
-            return SEND.call(socket, copy.address(), copy.byteSize(), flags);
+            MemorySegment data =
+                    source.isNative()
+                            ? source
+                            : arena.allocateFrom(
+                                    JAVA_BYTE, source, JAVA_BYTE, 0, source.byteSize());
+            return SEND.call(socket, data.address(), data.byteSize(), flags);
         });
     }
 
     /** Receives at most the remaining bytes of {@code into}, and returns their number. */
     static int receive(int socket, ByteBuffer into, int flags) {
         return make(arena -> {
-            MemorySegment buffer = arena.allocate(into.remaining());
+            MemorySegment buffer =
+                    into.isDirect()
+                            ? MemorySegment.ofBuffer(into)
+                            : arena.allocate(into.remaining());
             long length = RECV.call(socket, buffer.address(), buffer.byteSize(), flags);
-            if (length > 0) {
+            if (length > 0 && into.isDirect()) {
+                into.position(into.position() + (int) length);
+            } else if (length > 0) {
                 into.put(buffer.asSlice(0, length).asByteBuffer());
             }
             return length;
@@ -115,7 +133,7 @@ final class Libc {
         return poll(descriptor, POLLIN, millis);
     }
 
-    /** Waits until both directions are shut down; returns 0 on timeout. -1 means no timeout. */
+    /** Waits until both directions are shut down; returns 0 on timeout. */
     static int pollHangup(int descriptor, int millis) {
         return poll(descriptor, (short) 0, millis);
     }

@@ -2,12 +2,16 @@ package io.ashlar.ops.attach;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import java.lang.foreign.Arena;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A socket whose file descriptor can be handed to the kernel. A TCP connection has TCP_NODELAY, and
@@ -16,13 +20,14 @@ import java.util.List;
  */
 final class NativeSocket implements Transport {
 
-    private static final int AF_UNIX = 1;
+    static final int AF_UNIX = 1;
     private static final int AF_INET = 2;
     private static final int AF_INET6 = 10;
-    private static final int SOCK_STREAM_CLOEXEC = 1 | 0x80000;
+    static final int SOCK_CLOEXEC = 0x80000;
+    static final int SOCK_STREAM_CLOEXEC = 1 | SOCK_CLOEXEC;
     private static final int MSG_NOSIGNAL = 0x4000;
 
-    private static final int SOL_SOCKET = 1;
+    static final int SOL_SOCKET = 1;
     private static final int SO_KEEPALIVE = 9;
     private static final int SO_LINGER = 13;
     private static final int SO_RCVTIMEO = 20;
@@ -32,8 +37,8 @@ final class NativeSocket implements Transport {
     private static final int TCP_KEEPIDLE = 4;
     private static final int TCP_KEEPINTVL = 5;
     private static final int TCP_KEEPCNT = 6;
-    private static final int TCP_USER_TIMEOUT = 18;
 
+    private static final int MAX_PATH_BYTES = 107;
     private static final int TIMEVAL_BYTES = 16;
     private static final int SOCKADDR_IN6_BYTES = 28;
 
@@ -42,8 +47,9 @@ final class NativeSocket implements Transport {
 
     private final int descriptor;
     private Duration timeout = Duration.ZERO;
+    private Optional<Arena> buffers = Optional.empty();
 
-    private NativeSocket(int descriptor) {
+    NativeSocket(int descriptor) {
         this.descriptor = descriptor;
     }
 
@@ -69,6 +75,35 @@ final class NativeSocket implements Transport {
             socket.close();
             throw e;
         }
+    }
+
+    /** Connects to a Unix socket, without timeouts. */
+    static NativeSocket connect(Path path) {
+        byte[] address = encoded(path);
+        NativeSocket socket = new NativeSocket(Libc.socket(AF_UNIX, SOCK_STREAM_CLOEXEC, 0));
+        int result =
+                socket.descriptor < 0
+                        ? socket.descriptor
+                        : Libc.connect(socket.descriptor, address);
+        if (result < 0) {
+            socket.close();
+            throw new StorageException(ErrorCode.UNAVAILABLE, path + ": " + Libc.error(result));
+        }
+        return socket;
+    }
+
+    /** Encodes a struct sockaddr_un. */
+    static byte[] encoded(Path socket) {
+        byte[] path = socket.toString().getBytes(StandardCharsets.UTF_8);
+        if (path.length > MAX_PATH_BYTES) {
+            throw StorageException.invalid(
+                    "a socket's path has at most %d bytes: %s".formatted(MAX_PATH_BYTES, socket));
+        }
+        return ByteBuffer.allocate(Short.BYTES + path.length + 1)
+                .order(ByteOrder.nativeOrder())
+                .putShort((short) AF_UNIX)
+                .put(path)
+                .array();
     }
 
     /** Returns two Unix sockets that are connected to each other. */
@@ -121,6 +156,13 @@ final class NativeSocket implements Transport {
     }
 
     @Override
+    public ByteBuffer allocate(int bytes) {
+        Arena arena = buffers.orElseGet(Arena::ofShared);
+        buffers = Optional.of(arena);
+        return arena.allocate(bytes).asByteBuffer();
+    }
+
+    @Override
     public void sendAll(ByteBuffer... buffers) {
         for (ByteBuffer buffer : buffers) {
             while (buffer.hasRemaining()) {
@@ -144,22 +186,18 @@ final class NativeSocket implements Transport {
 
     /** Whether either end of a pair was shut down or closed. Unread bytes may remain. */
     boolean isHungUp() {
-        return check(Libc.pollHangup(descriptor, 0)) > 0;
+        return awaitHangup(Duration.ZERO);
     }
 
-    void awaitHangup() {
-        check(Libc.pollHangup(descriptor, -1));
+    /** Waits for {@link #isHungUp}. Returns false on timeout. */
+    boolean awaitHangup(Duration limit) {
+        return check(Libc.pollHangup(descriptor, (int) limit.toMillis())) > 0;
     }
 
     /** Makes a close, or the end of the process, discard unsent data and reset the connection. */
     void resetOnClose() {
         byte[] linger = ByteBuffer.allocate(8).order(ByteOrder.nativeOrder()).putInt(1).array();
         check(Libc.setOption(descriptor, SOL_SOCKET, SO_LINGER, linger));
-    }
-
-    /** Makes the connection fail if sent data stays unacknowledged for this long. */
-    void setUserTimeout(Duration limit) {
-        set(IPPROTO_TCP, TCP_USER_TIMEOUT, (int) limit.toMillis());
     }
 
     /** Ends the connection, which wakes a thread that is blocked on it. */
@@ -189,5 +227,6 @@ final class NativeSocket implements Transport {
         if (descriptor >= 0) {
             Libc.close(descriptor);
         }
+        buffers.ifPresent(Arena::close);
     }
 }

@@ -8,6 +8,7 @@ import io.ashlar.dataplane.net.TlsProvider;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContextBuilder;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,8 +21,8 @@ import javax.net.ssl.SSLException;
  * Opens all NBD connections of a process, with the process's own certificate. Thread-safe.
  *
  * <p>A server needs a certificate of the cluster's authority. Its name is not checked: every such
- * certificate has access to all data, and clients reach servers at floating addresses and at pods'
- * addresses, which no certificate lists.
+ * certificate has access to all data, and clients reach servers at translated addresses and at
+ * pods' addresses, which no certificate lists.
  *
  * @param tls asked for each connection, because the files are renewed, and may not exist yet when a
  *     CSI plugin starts
@@ -64,6 +65,15 @@ public record NbdConnector(Supplier<Optional<TlsFiles>> tls) {
         }
     }
 
+    /** Sends an option to this machine's relay, which is no part of the cluster. */
+    static List<String> askRelay(Path socket, int option, byte[] data) {
+        try (NativeSocket relay = NativeSocket.connect(socket)) {
+            NbdHandshake handshake = new NbdHandshake(relay);
+            handshake.begin();
+            return handshake.lines(option, data);
+        }
+    }
+
     boolean hasCertificate() {
         return tls.get().isPresent();
     }
@@ -91,11 +101,12 @@ public record NbdConnector(Supplier<Optional<TlsFiles>> tls) {
         return files;
     }
 
-    /** Returns whether a server answers a new connection. */
-    static boolean greets(HostPort server) {
-        try (NativeSocket socket =
-                NativeSocket.connect(server.resolve(), ServerLink.GREETING_TIMEOUT)) {
-            return socket.awaitReadable(ServerLink.GREETING_TIMEOUT);
+    /** Returns whether a server answers a new connection within a time. */
+    static boolean greets(HostPort server, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        try (NativeSocket socket = NativeSocket.connect(server.resolve(), timeout)) {
+            return socket.awaitReadable(
+                    Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
         } catch (StorageException e) {
             return false;
         }

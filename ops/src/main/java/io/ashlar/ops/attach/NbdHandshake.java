@@ -7,15 +7,16 @@ import io.ashlar.dataplane.nbd.protocol.ExportReply;
 import io.ashlar.dataplane.nbd.protocol.Magic;
 import io.ashlar.dataplane.nbd.protocol.OptionCode;
 import io.ashlar.dataplane.nbd.protocol.OptionReply;
-import io.ashlar.dataplane.nbd.protocol.OwnerRequest;
 import io.ashlar.dataplane.nbd.protocol.SourceOffer;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -127,16 +128,6 @@ record NbdHandshake(Transport wire) {
     }
 
     /**
-     * Checks that a client that continues this handshake answers the greeting as {@link #begin}
-     * has.
-     */
-    static void checkClientFlags(int flags) {
-        if (flags != FLAGS) {
-            throw protocolError("the client's handshake flags are not supported: " + flags);
-        }
-    }
-
-    /**
      * Negotiates STARTTLS as a process of the cluster. The caller then performs the TLS handshake.
      */
     void startTls() {
@@ -176,26 +167,47 @@ record NbdHandshake(Transport wire) {
     }
 
     /**
-     * Sends TAKE or RELEASE, and returns the export to use from now on.
+     * Sends one of Ashlar's options that are answered with lines of text. A server of release
+     * 0.3.0, or of another product, has none.
      *
-     * @throws StorageException {@code IN_USE} if every server would refuse it
+     * @throws StorageException {@code IN_USE} or {@code NOT_FOUND} if every server would refuse it
      */
-    String changeOwner(int option, OwnerRequest request) {
-        Reply reply = ask(option, request.encode());
-        if (reply.kind == OptionReply.ERR_UNSUP) {
-            return request.export();
-        } // a server of 0.3.0, or of another product
-        if (reply.kind == OptionReply.ERR_POLICY) {
-            throw new StorageException(
-                    ErrorCode.IN_USE, StandardCharsets.UTF_8.decode(reply.payload).toString());
+    List<String> lines(int option, byte[] data) {
+        List<String> lines = new ArrayList<>();
+        Reply reply = ask(option, data);
+        while (reply.kind == OptionReply.SERVER && reply.payload.remaining() > Integer.BYTES) {
+            lines.add(
+                    StandardCharsets.UTF_8
+                            .decode(reply.payload.position(Integer.BYTES))
+                            .toString());
+            reply = reply(option);
         }
-        if (reply.kind != OptionReply.SERVER || reply.payload.remaining() <= Integer.BYTES) {
-            throw refused(request.export(), reply.kind, reply.payload);
-        }
-        if (reply(option).kind != OptionReply.ACK) {
-            throw protocolError("the server has not confirmed the export");
-        }
-        return StandardCharsets.UTF_8.decode(reply.payload.position(Integer.BYTES)).toString();
+        String reason = StandardCharsets.UTF_8.decode(reply.payload).toString();
+        return switch (reply.kind) {
+            case OptionReply.ACK, OptionReply.ERR_UNSUP -> lines;
+            case OptionReply.ERR_POLICY -> throw new StorageException(ErrorCode.IN_USE, reason);
+            case OptionReply.ERR_UNKNOWN -> throw new StorageException(ErrorCode.NOT_FOUND, reason);
+            case OptionReply.ERR_TLS_REQD ->
+                    throw new StorageException(ErrorCode.INVALID, TLS_REQUIRED);
+            default -> throw protocolError(reason);
+        };
+    }
+
+    /**
+     * Sends another client's option, which begins with an export name, with that name replaced. It
+     * passes the replies on, and returns whether they end with an acknowledgement.
+     */
+    boolean forward(int option, String export, ByteBuffer afterName, Consumer<byte[]> replies) {
+        ByteArrayOutputStream data = new ByteArrayOutputStream();
+        text(data, export);
+        data.write(afterName.array(), afterName.position(), afterName.remaining());
+        sendOption(option, data.toByteArray());
+        Reply reply;
+        do {
+            reply = reply(option);
+            replies.accept(new OptionReply(option).with(reply.kind, reply.payload.array()).bytes());
+        } while (reply.kind > OptionReply.ACK);
+        return reply.kind == OptionReply.ACK;
     }
 
     /** Declares that this connection's client has no earlier writes. */

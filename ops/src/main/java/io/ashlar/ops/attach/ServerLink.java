@@ -88,6 +88,26 @@ record ServerLink(
                         .formatted(volume, String.join("; ", failures)));
     }
 
+    /**
+     * Returns a socket for the kernel's driver: the link's own, or that of a {@link Tunnel} if it
+     * is encrypted. Close it instead of the link. That ends the connection, unless the driver has
+     * taken the socket.
+     */
+    NativeSocket forDriver() {
+        if (!connection.encrypted()) {
+            return connection.socket();
+        }
+        try {
+            List<NativeSocket> pair = NativeSocket.pair();
+            MemoryReclaim.lockPages();
+            var _ = Tunnel.start(pair.getFirst(), connection);
+            return pair.getLast();
+        } catch (StorageException e) {
+            close();
+            throw e;
+        }
+    }
+
     @Override
     public void close() {
         connection.close();

@@ -4,6 +4,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.netty.util.ReferenceCountUtil;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Pattern;
@@ -18,6 +19,9 @@ final class TlsTransport implements Transport {
     /** Room for the largest TLS record, encrypted or not. */
     private static final int RECORD_BYTES = 20 << 10;
 
+    /** A record begins with its type, its version and its length. */
+    private static final int HEADER_BYTES = 5;
+
     private static final int BUFFER_BYTES = 5 * RECORD_BYTES;
 
     /** The alerts about a certificate, as BoringSSL and the JDK name them. */
@@ -27,13 +31,17 @@ final class TlsTransport implements Transport {
     private final SSLEngine engine;
     private final ReentrantLock sending = new ReentrantLock();
     private final AtomicBoolean closed = new AtomicBoolean();
-    private final ByteBuffer outgoing = ByteBuffer.allocate(BUFFER_BYTES);
-    private final ByteBuffer incoming = ByteBuffer.allocate(BUFFER_BYTES).flip();
-    private final ByteBuffer decrypted = ByteBuffer.allocate(RECORD_BYTES).flip();
+    private final ByteBuffer outgoing;
+    private final ByteBuffer incoming;
+    private final ByteBuffer decrypted;
+    private Optional<StorageException> failure = Optional.empty();
 
     private TlsTransport(Transport socket, SSLEngine engine) {
         this.socket = socket;
         this.engine = engine;
+        this.outgoing = socket.allocate(BUFFER_BYTES);
+        this.incoming = socket.allocate(BUFFER_BYTES).flip();
+        this.decrypted = socket.allocate(RECORD_BYTES).flip();
     }
 
     /**
@@ -79,28 +87,52 @@ final class TlsTransport implements Transport {
 
     @Override
     public void receiveSome(ByteBuffer into) {
-        while (!decrypted.hasRemaining()) {
-            advance();
+        if (failure.isPresent()) {
+            throw failure.get();
         }
-        int count = Math.min(decrypted.remaining(), into.remaining());
-        into.put(decrypted.array(), decrypted.position(), count);
-        decrypted.position(decrypted.position() + count);
-    }
-
-    @Override
-    public boolean hasBuffered() {
-        return decrypted.hasRemaining() || incoming.hasRemaining();
-    }
-
-    /** Decrypts one record or, if that is not possible, does what the engine waits for. */
-    private void advance() {
-        SSLEngineResult result;
+        int start = into.position();
+        while (into.position() == start) {
+            if (decrypted.hasRemaining()) {
+                int count = Math.min(decrypted.remaining(), into.remaining());
+                into.put(decrypted.slice(decrypted.position(), count));
+                decrypted.position(decrypted.position() + count);
+            } else if (into.remaining() >= RECORD_BYTES) {
+                advance(into);
+            } else {
+                advance();
+            }
+        }
+        // Records that have already arrived save the caller a call each.
         try {
-            result = checked(engine.unwrap(incoming, decrypted.compact()));
-        } catch (SSLException e) {
-            throw failed(e);
+            while (into.remaining() >= RECORD_BYTES && hasWholeRecord()) {
+                advance(into);
+            }
+        } catch (StorageException e) {
+            failure = Optional.of(e); // the caller gets the bytes before it first
+        }
+    }
+
+    private boolean hasWholeRecord() {
+        return incoming.remaining() >= HEADER_BYTES
+                && incoming.remaining() - HEADER_BYTES
+                        >= incoming.getChar(incoming.position() + HEADER_BYTES - Character.BYTES);
+    }
+
+    private void advance() {
+        try {
+            advance(decrypted.compact());
         } finally {
             decrypted.flip();
+        }
+    }
+
+    /** Decrypts what has arrived or, if that is not possible, does what the engine waits for. */
+    private void advance(ByteBuffer into) {
+        SSLEngineResult result;
+        try {
+            result = checked(engine.unwrap(incoming, into));
+        } catch (SSLException e) {
+            throw failed(e);
         }
         if (result.bytesConsumed() > 0 || result.bytesProduced() > 0) {
             return;

@@ -11,6 +11,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -26,10 +27,7 @@ public final class ToolEndpoint {
 
     private ToolEndpoint() {}
 
-    /**
-     * Calls {@code tool} with an NBD URI that is valid until it returns, for one connection at a
-     * time.
-     */
+    /** Calls {@code tool} with an NBD URI that is valid until it returns. */
     public static <T> T with(
             NbdConnector connector,
             List<HostPort> servers,
@@ -39,15 +37,17 @@ public final class ToolEndpoint {
             return tool.apply(NbdUris.PLAIN.uri(servers.getFirst(), export));
         }
         ServedExport served = connector.probe(servers, export);
+        Route route =
+                new Route(
+                        new NbdCluster(connector, _ -> List.of(served.server())),
+                        export,
+                        served.volumeId(),
+                        Duration.ZERO,
+                        Route.Timeouts.NO_FAILOVER);
         Path directory = privateDirectory();
         Path socket = directory.resolve("nbd");
         try (IfEnded _ = new IfEnded(() -> delete(directory));
-                Relay _ =
-                        Relay.forTool(
-                                connector,
-                                socket,
-                                new Relay.Target(export, served.volumeId()),
-                                served.server())) {
+                Relay _ = Relay.start(socket, route)) {
             String path =
                     URLEncoder.encode(socket.toString(), StandardCharsets.UTF_8)
                             .replace("+", "%20");

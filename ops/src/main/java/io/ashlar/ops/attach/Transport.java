@@ -3,8 +3,8 @@ package io.ashlar.ops.attach;
 import java.nio.ByteBuffer;
 
 /**
- * A blocking byte stream to and from a server, for heap buffers. One thread may send while another
- * receives. Failures, including the end of the stream, are {@code UNAVAILABLE}.
+ * A blocking byte stream to and from a server, for heap buffers and its own. One thread may send
+ * while another receives. Failures, including the end of the stream, are {@code UNAVAILABLE}.
  */
 interface Transport extends AutoCloseable {
 
@@ -14,9 +14,9 @@ interface Transport extends AutoCloseable {
     /** Receives at least one byte. */
     void receiveSome(ByteBuffer into);
 
-    /** Whether bytes have been taken from the socket, but not yet received by the caller. */
-    default boolean hasBuffered() {
-        return false;
+    /** Returns a buffer that this transport uses with the fewest copies, until it is closed. */
+    default ByteBuffer allocate(int bytes) {
+        return ByteBuffer.allocate(bytes);
     }
 
     /** Fills the buffer. */

@@ -65,6 +65,7 @@ public final class BackupLists {
                 b.data(),
                 b.sent(),
                 b.cluster(),
-                b.volumeId());
+                b.volumeId(),
+                b.consistency());
     }
 }

@@ -2,6 +2,7 @@ package io.ashlar.ops.backup;
 
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.ops.report.Report;
+import io.ashlar.ops.report.TextForm;
 import io.ashlar.ops.report.TextTable;
 import java.util.List;
 
@@ -31,7 +32,8 @@ public record BackupsReport(List<Backup> backups, List<BackupCheckReport.Checked
             long data,
             long sent,
             String cluster,
-            long volumeId) {}
+            long volumeId,
+            @TextForm(values = {"crash", "file-system", "application"}) String consistency) {}
 
     /** Creates a list without damaged backups. */
     public BackupsReport(List<Backup> backups) {
@@ -40,17 +42,18 @@ public record BackupsReport(List<Backup> backups, List<BackupCheckReport.Checked
 
     @Override
     public String text() {
-        TextTable table = new TextTable("BACKUP", "TAKEN", "SIZE", "DATA", "SENT");
+        TextTable table = new TextTable("BACKUP", "TAKEN", "SIZE", "DATA", "SENT", "CONSISTENCY");
         for (Backup b : backups) {
             table.row(
                     b.volume + "@" + b.name,
                     b.at,
                     new ByteSize(b.size),
                     new ByteSize(b.data),
-                    new ByteSize(b.sent));
+                    new ByteSize(b.sent),
+                    b.consistency);
         }
         damaged.forEach(
-                root -> table.row(root.volume() + "@" + root.name(), "damaged", "", "", ""));
+                root -> table.row(root.volume() + "@" + root.name(), "damaged", "", "", "", ""));
         return table.toString();
     }
 }

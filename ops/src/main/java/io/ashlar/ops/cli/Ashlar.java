@@ -249,7 +249,8 @@ public final class Ashlar {
                 .setParameterExceptionHandler(failures)
                 .setOut(out)
                 .setErr(err);
-        for (String daemon : List.of("server", "metadata", "attach", "runner", "api", "agent")) {
+        for (String daemon :
+                List.of("server", "metadata", "attach", "relay", "runner", "api", "agent")) {
             Optional.ofNullable(ashlar.getSubcommands().get(daemon))
                     .ifPresent(command -> command.addMixin("config", new ConfigOption()));
         }

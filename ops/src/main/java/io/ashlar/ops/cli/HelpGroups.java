@@ -19,7 +19,7 @@ final class HelpGroups {
                     new Group("Get started", "dev init join login logout config completion"),
                     new Group(
                             "Use volumes",
-                            "volume mount unmount attach detach release host-key bench"),
+                            "volume mount unmount attach detach release relay host-key bench"),
                     new Group(
                             "Protect data",
                             "snapshot store backup source replication remote rewrite hold"),

@@ -35,7 +35,7 @@ enum LoginUse {
             String.join(
                     "|",
                     "login|logout|init|join|dev|train|completion|config .*|machine adopt",
-                    "server|metadata|runner|api|csi(-failover|-share)?|agent|attach|detach|(un)?mount",
+                    "server|metadata|runner|api|csi(-failover|-share)?|agent|relay|attach|detach|(un)?mount",
                     "device (adopt|describe|export|grow|inspect|replace|verify)",
                     "metadata (check|import|override|readdress|rebuild)");
 

@@ -20,6 +20,7 @@ import io.ashlar.ops.host.cli.AttachCommand;
 import io.ashlar.ops.host.cli.DetachCommand;
 import io.ashlar.ops.host.cli.HostKeyCommands;
 import io.ashlar.ops.host.cli.MountCommand;
+import io.ashlar.ops.host.cli.RelayCommand;
 import io.ashlar.ops.host.cli.UnmountCommand;
 import io.ashlar.ops.kubernetes.cli.CsiCommand;
 import io.ashlar.ops.kubernetes.cli.CsiFailoverCommand;
@@ -100,6 +101,7 @@ final class Subcommands {
         all.put("bench", () -> new BenchCommand(session));
         all.put("mount", () -> new MountCommand(session));
         all.put("unmount", () -> new UnmountCommand(session));
+        all.put("relay", () -> new RelayCommand(session));
         all.put("attach", () -> new AttachCommand(session));
         all.put("detach", () -> new DetachCommand(session));
         all.put("release", () -> new ReleaseCommand(session, Confirmation.onTerminal()));

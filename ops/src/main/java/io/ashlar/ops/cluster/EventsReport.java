@@ -72,6 +72,9 @@ public record EventsReport(List<Event> events) implements Report {
             case SNAPSHOT_FAILED ->
                     "snapshot %s@%s was not taken: %s"
                             .formatted(row.volume(), row.other(), row.text());
+            case FREEZE_FAILED ->
+                    "snapshot %s@%s is only crash-consistent: %s"
+                            .formatted(row.volume(), row.other(), row.text());
             case SNAPSHOT_GAVE_WAY ->
                     "scheduled snapshot %s@%s was deleted: device %s is nearly full"
                             .formatted(row.volume(), row.other(), row.text());

@@ -1,6 +1,8 @@
 package io.ashlar.ops.host;
 
 import io.ashlar.common.config.ByteSize;
+import io.ashlar.ops.attach.Attachment;
+import io.ashlar.ops.attach.OwnedDevice;
 import io.ashlar.ops.report.Count;
 import io.ashlar.ops.report.Report;
 
@@ -17,6 +19,16 @@ import io.ashlar.ops.report.Report;
 public record AttachReport(
         String volume, String device, String server, long size, int connections, boolean takenOver)
         implements Report {
+
+    public static AttachReport of(OwnedDevice.Options options, Attachment attachment) {
+        return new AttachReport(
+                options.volume(),
+                options.device().toString(),
+                attachment.server().toString(),
+                attachment.bytes(),
+                options.links(),
+                attachment.takenOver());
+    }
 
     @Override
     public String text() {

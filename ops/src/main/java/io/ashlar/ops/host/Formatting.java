@@ -13,22 +13,20 @@ import java.util.function.BooleanSupplier;
 /**
  * Creates a file system on a volume, if the user has asked for one and the volume is blank.
  *
+ * @param exclusive whether the cluster keeps other machines from the volume
  * @param hasData asks the cluster whether any block of the volume is allocated
  */
-public record Formatting(Optional<Type> wanted, BooleanSupplier hasData) {
+public record Formatting(Optional<Type> wanted, boolean exclusive, BooleanSupplier hasData) {
 
     /** The file systems that can be created. */
     public enum Type {
-        /** With multiple mount protection, the kernel refuses a mount on a second machine. */
-        EXT4("e2fsprogs", "-q -O mmp"),
-        XFS("xfsprogs", "-q");
+        EXT4("e2fsprogs"),
+        XFS("xfsprogs");
 
         private final String debianPackage;
-        private final String options;
 
-        Type(String debianPackage, String options) {
+        Type(String debianPackage) {
             this.debianPackage = debianPackage;
-            this.options = options;
         }
 
         @Override
@@ -68,8 +66,10 @@ public record Formatting(Optional<Type> wanted, BooleanSupplier hasData) {
         new Tool("mkfs." + type, type.debianPackage).run("-V"); // names a missing package
         // In its own session, mkfs survives Ctrl-C and a logout. Half a file system is not blank.
         List<String> words =
-                new ArrayList<>(List.of("--wait", "flock", disk.toString(), "mkfs." + type));
-        words.addAll(List.of(type.options.split(" ", -1)));
+                new ArrayList<>(List.of("--wait", "flock", disk.toString(), "mkfs." + type, "-q"));
+        if (type == Type.EXT4 && !exclusive) { // only the kernel can then refuse a second mount
+            words.addAll(List.of("-O", "mmp"));
+        }
         words.add(disk.toString());
         new Tool("setsid", "util-linux").run(words.toArray(String[]::new));
         return type.toString();

@@ -67,11 +67,7 @@ public record ClientReport(
 
     /** A loopback address and the unix socket mean another machine on each server. */
     private static String name(AttachedClient one) {
-        return one.client().equals("local")
-                        || one.client().startsWith("127.")
-                        || one.client().equals("0:0:0:0:0:0:0:1")
-                ? one.server() + " (local)"
-                : one.client();
+        return one.isLocal() ? one.server() + " (local)" : one.client();
     }
 
     /** Names the only client, or counts several, for a cell of a table. */

@@ -3,8 +3,10 @@ package io.ashlar.ops.runner;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.Consistency;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.time.Backoff;
+import io.ashlar.common.time.Polling;
 import io.ashlar.metadata.api.AbridgedViews;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
@@ -44,6 +46,13 @@ final class JobSnapshots {
         Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(1));
         VolumeView view = read(volume);
         while (!snapshot(view).taken()) {
+            calls.pause(backoff.next());
+            view = read(volume);
+        }
+        // The backup records the consistency, which the owner reports after the thaw.
+        Polling thaw = new Polling();
+        while (snapshot(view).consistency() == Consistency.FROZEN
+                && !thaw.exceeds(Consistency.REPORT_TIMEOUT)) {
             calls.pause(backoff.next());
             view = read(volume);
         }

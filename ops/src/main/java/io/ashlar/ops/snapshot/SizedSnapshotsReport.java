@@ -46,7 +46,15 @@ public record SizedSnapshotsReport(List<Row> snapshots) implements Report {
     @Override
     public String text() {
         TextTable table =
-                new TextTable("SNAPSHOT", "SIZE", "AGE", "STATE", "GROUP", "DATA", "FREES");
+                new TextTable(
+                        "SNAPSHOT",
+                        "SIZE",
+                        "AGE",
+                        "STATE",
+                        "GROUP",
+                        "DATA",
+                        "FREES",
+                        "CONSISTENCY");
         for (Row row : snapshots) {
             SnapshotsReport.Snapshot s = row.snapshot;
             table.row(
@@ -56,7 +64,8 @@ public record SizedSnapshotsReport(List<Row> snapshots) implements Report {
                     s.state(),
                     s.group() == 0 ? "" : s.group(),
                     SpaceReport.size(row.dataBytes),
-                    SpaceReport.size(row.freesBytes));
+                    SpaceReport.size(row.freesBytes),
+                    s.consistency());
         }
         return table.toString();
     }

@@ -2,6 +2,7 @@ package io.ashlar.ops.snapshot;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.Consistency;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
@@ -13,7 +14,6 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.NewsKind;
-import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
@@ -23,9 +23,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 
@@ -50,6 +52,7 @@ public final class SnapshotCreation {
     private final MetadataClient metadata;
     private final Polling polling = new Polling();
     private final Duration timeout;
+    private final Set<Long> withFreeze = new HashSet<>();
 
     public SnapshotCreation(MetadataClient metadata, Duration timeout) {
         this.metadata = metadata;
@@ -130,7 +133,11 @@ public final class SnapshotCreation {
         while (Rejections.is(answer, ErrorCode.UNAVAILABLE) && pause(POLL_INTERVAL)) {
             answer = metadata.submit(command);
         }
-        return Rejections.expect(answer, Answer.Snapshots.class).snapshots();
+        List<SnapshotRow> planned = Rejections.expect(answer, Answer.Snapshots.class).snapshots();
+        planned.stream()
+                .filter(row -> row.consistency() == Consistency.REQUESTED)
+                .forEach(row -> withFreeze.add(row.id().value()));
+        return planned;
     }
 
     /** Sleeps, and returns false if the deadline has passed. */
@@ -168,7 +175,7 @@ public final class SnapshotCreation {
             }
             SnapshotRow now = found.get();
             if (now.taken()) {
-                return now;
+                return awaitThaw(now);
             }
             if (!pause(POLL_INTERVAL)) {
                 throw new StorageException(
@@ -179,6 +186,46 @@ public final class SnapshotCreation {
         }
     }
 
+    /** Only then is its consistency known. A snapshot whose owner does not report is still good. */
+    private SnapshotRow awaitThaw(SnapshotRow taken) {
+        return taken.consistency() != Consistency.FROZEN
+                ? taken
+                : Polling.until(
+                        Consistency.REPORT_TIMEOUT,
+                        () -> AbridgedViews.reread(taken, metadata::ask).orElse(taken),
+                        row -> row.consistency() != Consistency.FROZEN);
+    }
+
+    /**
+     * Says why snapshots of the last run are only crash-consistent, where their freezes have
+     * failed.
+     */
+    public List<String> failedFreezes(SnapshotsReport taken) {
+        return taken.snapshots().stream()
+                .filter(one ->
+                        withFreeze.contains(one.id())
+                                && one.consistency().equals(Consistency.CRASH.text()))
+                .flatMap(one ->
+                        recent(
+                                NewsKind.FREEZE_FAILED,
+                                List.of(new SnapshotName(one.volume(), one.name())))
+                                .stream())
+                .toList();
+    }
+
+    private Optional<String> recent(NewsKind kind, List<SnapshotName> names) {
+        return metadata.ask(new Query.ReadNews(-RECENT_EVENTS, RECENT_EVENTS))
+                        instanceof Answer.News events
+                ? events.rows().reversed().stream()
+                        .filter(row ->
+                                row.kind() == kind
+                                        && names.contains(
+                                                new SnapshotName(row.volume(), row.other())))
+                        .findFirst()
+                        .map(EventsReport::message)
+                : Optional.empty();
+    }
+
     /**
      * Explains why a requested snapshot has disappeared. If one snapshot of a group fails, all of
      * them are cancelled.
@@ -186,17 +233,11 @@ public final class SnapshotCreation {
      * @throws StorageException {@code CONFLICT} if no coordinator has aborted it
      */
     private String abortReason(List<SnapshotName> names, SnapshotName name) {
-        if (metadata.ask(new Query.ReadNews(-RECENT_EVENTS, RECENT_EVENTS))
-                instanceof Answer.News events) {
-            for (NewsRow row : events.rows().reversed()) {
-                if (row.kind() == NewsKind.SNAPSHOT_FAILED
-                        && names.contains(new SnapshotName(row.volume(), row.other()))) {
-                    return EventsReport.message(row);
-                }
-            }
-        }
-        throw new StorageException(
-                ErrorCode.CONFLICT, "snapshot '" + name + "' was deleted meanwhile");
+        return recent(NewsKind.SNAPSHOT_FAILED, names)
+                .orElseThrow(() ->
+                        new StorageException(
+                                ErrorCode.CONFLICT,
+                                "snapshot '" + name + "' was deleted meanwhile"));
     }
 
     private String likelyCause(SnapshotRow snapshot) {

@@ -42,7 +42,11 @@ public record SnapshotsReport(List<Snapshot> snapshots) implements Report {
             @TextForm(values = {"planned", "taken"}) String state,
             @JsonPropertyDescription("The id of its group; 0 if it was taken alone.") long group,
             @JsonPropertyDescription("The id of the schedule that took it; 0 for none.")
-                    long schedule) {
+                    long schedule,
+            @JsonPropertyDescription(
+                            "`file-system` if the volume was frozen for it, and `application` if its hook had run too.")
+                    @TextForm(values = {"crash", "file-system", "application"})
+                    String consistency) {
 
         /** Describes a snapshot at the time {@code now}. */
         public static Snapshot of(String volume, SnapshotRow row, Instant now) {
@@ -56,7 +60,8 @@ public record SnapshotsReport(List<Snapshot> snapshots) implements Report {
                     Math.max(0, Duration.between(at, now).toSeconds()),
                     row.taken() ? "taken" : "planned",
                     row.group().map(group -> group.first().value()).orElse(0L),
-                    row.schedule());
+                    row.schedule(),
+                    row.consistency().text());
         }
     }
 
@@ -81,14 +86,15 @@ public record SnapshotsReport(List<Snapshot> snapshots) implements Report {
 
     @Override
     public String text() {
-        TextTable table = new TextTable("SNAPSHOT", "SIZE", "AGE", "STATE", "GROUP");
+        TextTable table = new TextTable("SNAPSHOT", "SIZE", "AGE", "STATE", "GROUP", "CONSISTENCY");
         for (Snapshot s : snapshots) {
             table.row(
                     new SnapshotName(s.volume, s.name),
                     new ByteSize(s.size),
                     age(s.age),
                     s.state,
-                    s.group == 0 ? "" : s.group);
+                    s.group == 0 ? "" : s.group,
+                    s.consistency);
         }
         return table.toString();
     }

@@ -1,7 +1,10 @@
 package io.ashlar.ops.volume;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ashlar.ops.report.OwnerReport;
 import io.ashlar.ops.report.Report;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * How an NBD client attaches a volume that is published to it.
@@ -11,7 +14,12 @@ import java.util.List;
  * @param uris an NBD URI for each live server, best first
  */
 public record NbdExportReport(
-        String name, String node, boolean readOnly, String export, List<String> uris)
+        String name,
+        String node,
+        boolean readOnly,
+        String export,
+        List<String> uris,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<OwnerReport> owner)
         implements Report {
 
     @Override

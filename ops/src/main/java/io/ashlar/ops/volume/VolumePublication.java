@@ -19,6 +19,7 @@ import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.CoordinatorRefresh;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.NbdUris;
+import io.ashlar.ops.report.OwnerReport;
 import io.ashlar.ops.snapshot.VolumeExports;
 import java.time.Duration;
 import java.util.List;
@@ -101,7 +102,8 @@ public record VolumePublication(MetadataClient metadata, String volume, boolean 
         String export = new PublishedName(volume, row.number()).toString();
         List<String> uris =
                 addresses.stream().map(address -> schemes.uri(address, export)).toList();
-        return new NbdExportReport(volume, row.node(), row.readOnly(), export, uris);
+        return new NbdExportReport(
+                volume, row.node(), row.readOnly(), export, uris, row.owner().map(OwnerReport::of));
     }
 
     private StorageException unpublishedSince(String node) {

@@ -19,9 +19,9 @@ import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.report.NbdUris;
+import io.ashlar.ops.report.OwnerReport;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.TextTable;
-import io.ashlar.ops.report.Times;
 import io.ashlar.ops.snapshot.SnapshotsReport;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -87,10 +87,10 @@ public record VolumeReport(
     /**
      * A node that may use the volume, and the NBD export name that it attaches.
      *
-     * @param ownerSince when it took the volume, if it is an owner
+     * @param owner empty if an operator or a platform has made the publication
      */
     public record Publication(
-            String node, String export, boolean readOnly, Optional<String> ownerSince) {}
+            String node, String export, boolean readOnly, Optional<OwnerReport> owner) {}
 
     /**
      * A schedule that backs up this volume.
@@ -255,7 +255,7 @@ public record VolumeReport(
                                         row.node(),
                                         new PublishedName(volume.name(), row.number()).toString(),
                                         row.readOnly(),
-                                        row.owner().map(owner -> Times.utc(owner.sinceMillis()))))
+                                        row.owner().map(OwnerReport::of)))
                         .toList(),
                 volume.blockBytes(),
                 hosts,
@@ -396,17 +396,29 @@ public record VolumeReport(
     }
 
     private String published() {
-        if (publications.isEmpty()) {
-            return "";
+        TextTable owners = new TextTable("MACHINE", "USED BY", "GUEST", "SINCE", "EXPORT");
+        TextTable nodes = new TextTable("NODE", "EXPORT", "ACCESS");
+        for (Publication row : publications) {
+            row.owner.ifPresentOrElse(
+                    owner ->
+                            owners.row(
+                                    owner.machine(),
+                                    owner.user(),
+                                    owner.guest().orElse("-"),
+                                    owner.since(),
+                                    row.export),
+                    () ->
+                            nodes.row(
+                                    row.node,
+                                    row.export,
+                                    row.readOnly ? "read-only" : "read-write"));
         }
-        TextTable table = new TextTable("NODE", "EXPORT", "ACCESS", "OWNER SINCE");
-        publications.forEach(row ->
-                table.row(
-                        row.node,
-                        row.export,
-                        row.readOnly ? "read-only" : "read-write",
-                        row.ownerSince.orElse("-")));
-        return "\n\npublished to\n" + table;
+        return (publications.stream().anyMatch(row -> row.owner.isPresent())
+                        ? "\n\nowned by\n" + owners
+                        : "")
+                + (publications.stream().anyMatch(row -> row.owner.isEmpty())
+                        ? "\n\npublished to\n" + nodes
+                        : "");
     }
 
     private String hosts() {

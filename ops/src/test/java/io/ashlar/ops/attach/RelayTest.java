@@ -1,12 +1,12 @@
 package io.ashlar.ops.attach;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.dataplane.nbd.protocol.OptionCode;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -15,7 +15,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,19 +22,20 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the relay between a client's Unix socket and fake servers on loopback. */
 @Timeout(60)
 class RelayTest {
 
-    private static final Relay.Target TARGET = new Relay.Target("db:1", Optional.of(7L));
-    private static final Relay.Timeouts SHORT =
-            new Relay.Timeouts(Duration.ofMillis(100), Duration.ZERO);
-    private static final Relay.Timeouts LONG =
-            new Relay.Timeouts(Duration.ofHours(1), Duration.ZERO);
+    private static final Optional<Long> ID = Optional.of(7L);
+    private static final Route.Timeouts SHORT = new Route.Timeouts(Duration.ofMillis(100), false);
+    private static final Route.Timeouts LONG = new Route.Timeouts(Duration.ofHours(1), true);
 
     /** Serves one volume under any export name, and never replies to a request. */
     private static final class Server implements AutoCloseable {
@@ -118,6 +118,13 @@ class RelayTest {
         return handshake;
     }
 
+    private static Relay start(
+            Path socket, Supplier<Server> server, Duration delay, Route.Timeouts timeouts) {
+        NbdCluster cluster =
+                new NbdCluster(NbdConnector.PLAIN, _ -> List.of(server.get().address()));
+        return Relay.start(socket, new Route(cluster, "db:1", ID, delay, timeouts));
+    }
+
     @Test
     void skipsAnotherVolumeWithTheSameExportName(@TempDir Path directory) throws IOException {
         Path socket = directory.resolve("nbd");
@@ -125,36 +132,24 @@ class RelayTest {
         try (Server other = new Server(8);
                 Server same = new Server(7);
                 Relay _ =
-                        Relay.start(
-                                NbdConnector.PLAIN,
+                        start(
                                 socket,
-                                TARGET,
-                                () ->
-                                        List.of(
-                                                (lookups.getAndIncrement() == 0 ? other : same)
-                                                        .address()));
+                                () -> lookups.getAndIncrement() == 0 ? other : same,
+                                Duration.ZERO,
+                                LONG);
                 SocketChannel client = connect(socket)) {
-            assertEquals(TARGET.volumeId(), handshake(client).go(TARGET.export()).volume());
+            assertEquals(ID, handshake(client).go("db").volume());
         }
-    }
-
-    private static Relay withShortTimeout(Path socket, Server server) throws IOException {
-        return Relay.start(
-                NbdConnector.PLAIN,
-                socket,
-                TARGET,
-                () -> List.of(server.address()),
-                Duration.ZERO,
-                SHORT);
     }
 
     @Test
     void closesAConnectionWhoseServerDoesNotReply(@TempDir Path directory) throws IOException {
         Path socket = directory.resolve("nbd");
         try (Server server = new Server(7);
-                Relay _ = withShortTimeout(socket, server);
+                Relay _ = start(socket, () -> server, Duration.ZERO, SHORT);
                 SocketChannel client = connect(socket)) {
-            handshake(client); // sends the client's flags, to which the server does not reply
+            var _ = handshake(client).go("db");
+            client.write(ByteBuffer.allocate(1));
 
             assertEquals(-1, client.read(ByteBuffer.allocate(1)));
         }
@@ -162,15 +157,17 @@ class RelayTest {
 
     /** The server greets no second connection while it serves one, like a frozen process. */
     @Test
-    void closesAConnectionWhoseServerFreezesAfterAReply(@TempDir Path directory)
+    void closesAConnectionWhoseServerFreezesOnlyAfterTheFailoverDelay(@TempDir Path directory)
             throws IOException {
         Path socket = directory.resolve("nbd");
+        long begun = System.nanoTime();
         try (Server server = new Server(7);
-                Relay _ = withShortTimeout(socket, server);
+                Relay _ = start(socket, () -> server, Duration.ZERO, LONG);
                 SocketChannel client = connect(socket)) {
-            byte[] greeting = HexFormat.of().parseHex(Server.GREETING);
+            var _ = handshake(client).go("db");
 
-            assertArrayEquals(greeting, Channels.newInputStream(client).readAllBytes());
+            assertEquals(-1, client.read(ByteBuffer.allocate(1)));
+            assertTrue(System.nanoTime() - begun >= ServerLink.FAILOVER_DELAY.toNanos());
         }
     }
 
@@ -180,18 +177,40 @@ class RelayTest {
         Duration delay = Duration.ofSeconds(1);
         long begun = System.nanoTime();
         try (Server server = new Server(7);
-                Relay _ =
-                        Relay.start(
-                                NbdConnector.PLAIN,
-                                socket,
-                                TARGET,
-                                () -> List.of(server.address()),
-                                delay,
-                                LONG);
+                Relay _ = start(socket, () -> server, delay, LONG);
                 SocketChannel client = connect(socket)) {
-            handshake(client);
+            var _ = handshake(client).go("db");
 
             assertTrue(System.nanoTime() - begun >= delay.toNanos());
+        }
+    }
+
+    /** The server would take any of them as this machine's request. */
+    @ParameterizedTest
+    @ValueSource(
+            ints = {
+                OptionCode.TAKE,
+                OptionCode.RELEASE,
+                OptionCode.REPORT_FREEZE,
+                OptionCode.SERVE_SOURCE,
+                OptionCode.CLIENTS_ENDED,
+                OptionCode.LIST
+            })
+    void passesNoOtherOptionOn(int option, @TempDir Path directory) throws IOException {
+        Path socket = directory.resolve("nbd");
+        AtomicInteger lookups = new AtomicInteger();
+        try (Server server = new Server(7);
+                Relay _ =
+                        start(
+                                socket,
+                                () -> {
+                                    lookups.incrementAndGet();
+                                    return server;
+                                },
+                                Duration.ZERO,
+                                LONG)) {
+            assertEquals(List.of(), Relay.ask(socket, option, "db"));
+            assertEquals(0, lookups.get());
         }
     }
 }

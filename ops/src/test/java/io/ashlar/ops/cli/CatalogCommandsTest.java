@@ -117,7 +117,8 @@ class CatalogCommandsTest {
             api: OnBehalf IfMatch RecordRequest StartOperation UpdateOperation ServePeer ReportPeriod
             csi: CreateVolume CloneSnapshot GrowVolume ConfigureVolume DeleteVolume PublishVolume UnpublishVolume PlanSnapshots DeleteSnapshot
             csi-failover: UnpublishVolume
-            attach: TakeVolume UnpublishVolume
+            attach: TakeVolume UnpublishVolume RecordFreeze
+            relay: TakeVolume UnpublishVolume RecordFreeze
             """;
 
     /** These submit no catalog command, although the servers that they use or start may. */

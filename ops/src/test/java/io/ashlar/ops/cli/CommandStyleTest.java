@@ -35,7 +35,7 @@ class CommandStyleTest extends OnFakeSite {
                     "|",
                     // These end within seconds.
                     ".* (list|show|schedules?|unschedule|label|clone|delete|remove|release|undrain)",
-                    "login|logout|release|support-bundle|cluster finalize",
+                    "login|logout|release|relay|support-bundle|cluster finalize",
                     "volume (create|etag|grow|handover|override|purge|reconnect|rekey|rename)",
                     "volume (undelete|(un)?protect|(un)?publish)|snapshot (diff|mark)|(un)?mount",
                     "store (add|set|kit|confirm|verification)|notify (add|test)",

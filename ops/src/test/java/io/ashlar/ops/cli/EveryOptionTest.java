@@ -48,6 +48,7 @@ class EveryOptionTest {
                     "dev",
                     "doctor",
                     "init",
+                    "relay",
                     "join",
                     "metadata",
                     "metadata add",

@@ -283,7 +283,7 @@ public final class FakeSite implements MetadataClient {
     }
 
     private GroupState group() {
-        heard.pollPaths(catalog.tables(), Duration.ofMillis(now).toNanos());
+        heard.poll(catalog.tables(), Duration.ofMillis(now).toNanos());
         Map<ServerId, ServerReport> reports = heard.reports(catalog.tables());
         Map<String, Integer> levels =
                 peers.stream()

@@ -116,7 +116,7 @@ class ConsoleTest {
         ServerId server = cluster.process(1).server();
         cluster.report(1, List.of());
         cluster.reportClients(
-                1, new AttachedClient(volume, server, "nvme", "nqn.2027-01.example:host"));
+                1, new AttachedClient(volume, server, "nvme", "nqn.2027-01.example:host", false));
         try (Console other =
                 Console.start(new HostPort("127.0.0.1", 0), new ClusterWatch(cluster, List::of))) {
             for (String path : List.of("/v1/volumes", "/v1/volumes/db")) {

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 class FormattingTest {
 
     private static final Formatting EXT4 =
-            new Formatting(Optional.of(Formatting.Type.EXT4), () -> false);
-    private static final Formatting NONE = new Formatting(Optional.empty(), () -> false);
+            new Formatting(Optional.of(Formatting.Type.EXT4), false, () -> false);
+    private static final Formatting NONE = new Formatting(Optional.empty(), false, () -> false);
 
     private Path disk;
 
@@ -51,12 +51,12 @@ class FormattingTest {
         assertArrayEquals(formatted, Files.readAllBytes(disk));
         refused(
                 "already holds ext4",
-                new Formatting(Optional.of(Formatting.Type.XFS), () -> false));
+                new Formatting(Optional.of(Formatting.Type.XFS), false, () -> false));
     }
 
     @Test
     void refusesDataThatTheClusterOrTheDiskShows() throws IOException {
-        refused("holds data", new Formatting(Optional.of(Formatting.Type.EXT4), () -> true));
+        refused("holds data", new Formatting(Optional.of(Formatting.Type.EXT4), false, () -> true));
         Files.write(disk, new byte[] {1}, StandardOpenOption.WRITE);
         refused("holds data", EXT4);
         new Tool("mkswap", "util-linux").run(disk.toString());

@@ -19,6 +19,7 @@ class MemoryLimitIT {
                         "agent",
                         "csi",
                         "attach",
+                        "relay",
                         "backup",
                         "runner",
                         "api",

@@ -94,7 +94,7 @@ class PackageIT {
     }
 
     /**
-     * A container has no NBD driver. So {@code sleep} replaces the attach process, and a file in
+     * A container has no NBD driver. So {@code true} replaces the attach command, and a file in
      * {@code /sys/block} describes a device, which then cannot be detached.
      */
     private static void staysInstalledUnderAnAttachedDisk(Machines machines) {
@@ -106,7 +106,7 @@ class PackageIT {
                 mount -t tmpfs tmpfs /sys/block
                 mkdir /sys/block/nbd4242 /run/systemd/system/ashlar-attach@db.service.d
                 echo ashlar:db:7 >/sys/block/nbd4242/backend
-                printf '%s\\n' [Service] Type=exec ExecStartPre= ExecStart= 'ExecStart=sleep 1d' \\
+                printf '%s\\n' [Service] ExecStartPre= ExecStart= ExecStart=true \\
                   >/run/systemd/system/ashlar-attach@db.service.d/test.conf
                 systemctl daemon-reload
                 systemctl start ashlar-attach@db

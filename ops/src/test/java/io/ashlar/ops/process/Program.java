@@ -125,6 +125,15 @@ final class Program implements AutoCloseable {
         }
     }
 
+    /** Writes a line to its standard input. */
+    void say(String line) {
+        try {
+            process.outputWriter().append(line).append('\n').flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     long pid() {
         return process.pid();
     }

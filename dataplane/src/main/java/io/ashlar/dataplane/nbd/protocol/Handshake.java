@@ -1,7 +1,6 @@
 package io.ashlar.dataplane.nbd.protocol;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.id.PublishedName;
 import io.ashlar.dataplane.nbd.protocol.HandshakeEffect.AttachExport;
 import io.ashlar.dataplane.nbd.protocol.HandshakeEffect.BeginTransmission;
 import io.ashlar.dataplane.nbd.protocol.HandshakeEffect.Close;
@@ -10,6 +9,7 @@ import io.ashlar.dataplane.nbd.protocol.HandshakeEffect.ListExports;
 import io.ashlar.dataplane.nbd.protocol.HandshakeEffect.Send;
 import io.ashlar.dataplane.nbd.protocol.HandshakeEffect.StartTls;
 import io.ashlar.dataplane.volume.ExportInfo;
+import io.ashlar.dataplane.volume.OwnerRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -121,7 +121,7 @@ public final class Handshake {
             case HandshakeInput.Listed(List<ExportInfo> exports) -> listed(exports);
             case HandshakeInput.Found(ExportInfo export) -> found(export);
             case HandshakeInput.Attached(ExportInfo export) -> attached(export);
-            case HandshakeInput.OwnerChanged(String export) -> ownerChanged(export);
+            case HandshakeInput.Answered(List<String> lines) -> ownerAnswered(lines);
             case HandshakeInput.Failed(ErrorCode code, String message) -> failed(code, message);
             case HandshakeInput.ShuttingDown _ -> shuttingDown();
         };
@@ -160,8 +160,12 @@ public final class Handshake {
                     data.length > 0 ? takesNoData(code, "NEW_CLIENT") : newClient();
             case OptionCode.CLIENTS_ENDED -> whole ? clientsEnded(data) : tooBig(code);
             case OptionCode.SERVE_SOURCE -> serveSource(data);
-            case OptionCode.TAKE, OptionCode.RELEASE ->
-                    whole ? changeOwner(code, data) : tooBig(code);
+            case OptionCode.TAKE,
+                    OptionCode.RELEASE,
+                    OptionCode.EXPECT_MIGRATION,
+                    OptionCode.AWAIT_FREEZES,
+                    OptionCode.REPORT_FREEZE ->
+                    whole ? ownerOption(code, data) : tooBig(code);
             case OptionCode.LIST_META_CONTEXT -> whole ? metaContext(code, data) : tooBig(code);
             case OptionCode.SET_META_CONTEXT -> {
                 contexts = List.of(); // even if this option fails
@@ -284,46 +288,38 @@ public final class Handshake {
         return List.of(new FindExport(name));
     }
 
-    /**
-     * A client that cannot write, or that names its publication, attaches without becoming an
-     * owner.
-     */
-    private List<HandshakeEffect> changeOwner(int code, byte[] data) {
-        Optional<OwnerRequest> parsed = OwnerRequest.parse(data);
+    /** A client that cannot write attaches without becoming an owner, and so changes nothing. */
+    private List<HandshakeEffect> ownerOption(int code, byte[] data) {
+        Optional<OwnerRequest> parsed = OwnerOption.parse(code, data);
         if (parsed.isEmpty()) {
-            return refuse(code, OptionReply.ERR_INVALID, "malformed TAKE or RELEASE");
+            return refuse(code, OptionReply.ERR_INVALID, "the option is malformed");
         }
-        OwnerRequest request = parsed.get();
-        String name = request.export();
-        if (mayNotAttach(name)) {
-            return notAttached(code, name);
-        }
-        boolean takes = code == OptionCode.TAKE;
-        if (access.apply(name) != Access.READ_WRITE
-                || takes == PublishedName.of(name).isPresent()) {
-            return exportToUse(code, name);
+        if (parsed.get() instanceof OwnerRequest.OfExport request) {
+            if (mayNotAttach(request.export())) {
+                return notAttached(code, request.export());
+            }
+            if (access.apply(request.export()) != Access.READ_WRITE) {
+                return lines(code, List.of());
+            }
         }
         pending = new PendingQuery.Ownership(code);
-        return List.of(
-                takes
-                        ? new HandshakeEffect.TakeVolume(request)
-                        : new HandshakeEffect.ReleaseVolume(request));
+        return List.of(new HandshakeEffect.Forward(parsed.get()));
     }
 
-    private List<HandshakeEffect> ownerChanged(String export) {
+    private List<HandshakeEffect> ownerAnswered(List<String> lines) {
         return switch (answered()) {
-            case PendingQuery.Ownership(int code) -> exportToUse(code, export);
+            case PendingQuery.Ownership(int code) -> lines(code, lines);
             case PendingQuery other ->
                     throw new IllegalStateException(other + " got the wrong kind of answer");
         };
     }
 
-    private static List<HandshakeEffect> exportToUse(int code, String export) {
-        return List.of(
-                new Send(
-                        new OptionReply(code)
-                                .with(OptionReply.SERVER, OptionReply.server(export))
-                                .acknowledged()));
+    private List<HandshakeEffect> lines(int code, List<String> lines) {
+        OptionReply reply = new OptionReply(code);
+        lines.stream()
+                .filter(line -> access.apply(line.split(" ", 2)[0]) == Access.READ_WRITE)
+                .forEach(line -> reply.with(OptionReply.SERVER, OptionReply.server(line)));
+        return List.of(new Send(reply.acknowledged()));
     }
 
     /** The offer's token authorizes it, so the access rules do not apply. */
@@ -420,7 +416,7 @@ public final class Handshake {
                     refuse(OptionCode.LIST, OptionReply.errorFor(code), message);
             case PendingQuery.ExportName(_) -> List.of(new Close(message));
             case PendingQuery.Ownership(int option) ->
-                    refuse(option, OptionReply.errorFor(code), message);
+                    refuse(option, OptionReply.errorForOwner(code), message);
             case PendingQuery.Source _ ->
                     refuse(OptionCode.SERVE_SOURCE, OptionReply.errorFor(code), message);
             case PendingQuery.Export(int option, ExportRequest request) ->

@@ -1,5 +1,7 @@
 package io.ashlar.dataplane.nbd.protocol;
 
+import io.ashlar.dataplane.volume.OwnerRequest;
+
 /** An action that the handshake state machine asks its connection to perform. */
 public sealed interface HandshakeEffect {
 
@@ -18,13 +20,8 @@ public sealed interface HandshakeEffect {
      */
     record AttachExport(String name) implements HandshakeEffect {}
 
-    /**
-     * Ask the directory to make the client an owner; no further option is read before the answer.
-     */
-    record TakeVolume(OwnerRequest request) implements HandshakeEffect {}
-
-    /** Ask the directory to end that; no further option is read before the answer. */
-    record ReleaseVolume(OwnerRequest request) implements HandshakeEffect {}
+    /** Pass an owner's request to the directory; no further option is read before the answer. */
+    record Forward(OwnerRequest request) implements HandshakeEffect {}
 
     /** Start TLS. A new handshake then continues with the client's identity. */
     record StartTls() implements HandshakeEffect {}

@@ -32,8 +32,8 @@ public sealed interface HandshakeInput {
     /** Answers {@link HandshakeEffect.AttachExport}. */
     record Attached(ExportInfo export) implements HandshakeInput {}
 
-    /** Answers {@link HandshakeEffect.TakeVolume} and {@link HandshakeEffect.ReleaseVolume}. */
-    record OwnerChanged(String export) implements HandshakeInput {}
+    /** Answers {@link HandshakeEffect.Forward}. */
+    record Answered(List<String> lines) implements HandshakeInput {}
 
     /** Reports that a directory query failed. */
     record Failed(ErrorCode code, String message) implements HandshakeInput {}

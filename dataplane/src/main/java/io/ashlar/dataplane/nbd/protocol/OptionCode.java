@@ -44,5 +44,20 @@ public final class OptionCode {
     /** Ashlar's own option: an owner gives its volume back. */
     public static final int RELEASE = 0x41534806;
 
+    /**
+     * Ashlar's own option: a guest that uses the export is about to migrate to the client's
+     * machine.
+     */
+    public static final int EXPECT_MIGRATION = 0x41534807;
+
+    /** Ashlar's own option: an owner's machine waits for snapshots to freeze volumes for. */
+    public static final int AWAIT_FREEZES = 0x41534808;
+
+    /** Ashlar's own option: an owner reports a step of such a freeze. */
+    public static final int REPORT_FREEZE = 0x41534809;
+
+    /** Ashlar's own option, which only a host's relay knows: it is to keep a device attached. */
+    public static final int KEEP_DEVICE = 0x4153480a;
+
     private OptionCode() {}
 }

@@ -37,7 +37,7 @@ public final class OptionReply {
     }
 
     /** Adds a message of a kind with its payload. */
-    OptionReply with(int kind, byte[] payload) {
+    public OptionReply with(int kind, byte[] payload) {
         ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
         header.putLong(Magic.OPTION_REPLY).putInt(option).putInt(kind).putInt(payload.length);
         out.writeBytes(header.array());
@@ -46,7 +46,7 @@ public final class OptionReply {
     }
 
     /** Adds the final acknowledgement. */
-    byte[] acknowledged() {
+    public byte[] acknowledged() {
         return with(ACK, new byte[0]).bytes();
     }
 
@@ -55,7 +55,8 @@ public final class OptionReply {
         return with(error, Text.encode(message)).bytes();
     }
 
-    private byte[] bytes() {
+    /** Returns the messages so far. */
+    public byte[] bytes() {
         return out.toByteArray();
     }
 
@@ -67,6 +68,11 @@ public final class OptionReply {
         return code == ErrorCode.UNAVAILABLE && SnapshotName.of(export).isPresent()
                 ? ERR_SHUTDOWN
                 : errorFor(code);
+    }
+
+    /** An owner asks the next server only after ERR_SHUTDOWN, so the other errors must be final. */
+    static int errorForOwner(ErrorCode code) {
+        return code == ErrorCode.UNAVAILABLE ? ERR_SHUTDOWN : errorFor(code);
     }
 
     /** Maps an error of the volume directory to an option error. */

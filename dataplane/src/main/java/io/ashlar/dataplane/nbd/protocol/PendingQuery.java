@@ -15,7 +15,7 @@ sealed interface PendingQuery {
     /** A query for one export, caused by INFO or GO. */
     record Export(int option, ExportRequest request) implements PendingQuery {}
 
-    /** A change of a volume's owner, caused by TAKE or RELEASE. */
+    /** An owner's request, caused by TAKE or a related option. */
     record Ownership(int option) implements PendingQuery {}
 
     /** A query for the coordinator of a volume, caused by SERVE_SOURCE. */

@@ -2,8 +2,8 @@ package io.ashlar.dataplane.server.attach;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.id.Opener;
 import io.ashlar.common.id.PublishedName;
+import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.shard.EarlierSnapshots;
@@ -13,6 +13,7 @@ import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.ExportInfo;
+import io.ashlar.dataplane.volume.OwnerRequest;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.dataplane.volume.SourceUser;
 import io.ashlar.dataplane.volume.VolumeDirectory;
@@ -25,6 +26,7 @@ import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,12 +46,15 @@ public final class VolumeCatalog implements VolumeDirectory {
     private final Placements placements;
     private final VolumeLookup<String> lookup;
     private final VolumeOpener opener;
+    private final OwnerRequests owners;
 
-    public VolumeCatalog(MetadataClient client, Placements placements, VolumeOpener opener) {
+    public VolumeCatalog(
+            MetadataClient client, Placements placements, VolumeOpener opener, ServerId self) {
         this.client = client;
         this.placements = placements;
         this.lookup = new VolumeLookup<>(client::ask, placements);
         this.opener = opener;
+        this.owners = new OwnerRequests(client, self);
     }
 
     /** See {@link VolumeLookup#expire}. */
@@ -88,7 +93,7 @@ public final class VolumeCatalog implements VolumeDirectory {
                                         reply,
                                         (view, row) ->
                                                 reply.done(EarlierSnapshots.export(view, row))),
-                        () -> admitted(name, reply, view -> reply.done(export(name, view))));
+                        () -> admitted(name, reply, (view, _) -> reply.done(export(name, view))));
     }
 
     /**
@@ -154,7 +159,16 @@ public final class VolumeCatalog implements VolumeDirectory {
     }
 
     @Override
-    public void attach(String name, Reply<AttachedVolume> frontEnd) {
+    public void attach(String name, Reply<AttachedVolume> reply) {
+        open(name, Optional.empty(), reply);
+    }
+
+    @Override
+    public void attachWriter(String name, SocketAddress client, Reply<AttachedVolume> reply) {
+        open(name, Optional.of(client).filter(_ -> publication(name) == 0), reply);
+    }
+
+    private void open(String name, Optional<SocketAddress> writer, Reply<AttachedVolume> frontEnd) {
         Reply<AttachedVolume> reply =
                 Reply.then(volume -> frontEnd.done(new SingleReplyVolume(volume)), frontEnd);
         SnapshotName.of(name)
@@ -168,31 +182,51 @@ public final class VolumeCatalog implements VolumeDirectory {
                                 admitted(
                                         name,
                                         reply,
-                                        view -> attach(name, view, restricted(name, view, reply))));
+                                        (view, current) ->
+                                                attach(
+                                                        name,
+                                                        view,
+                                                        writer.isPresent() && current
+                                                                ? ifOnlyWriter(
+                                                                        view.volume().id(),
+                                                                        writer.get(),
+                                                                        reply)
+                                                                : restricted(name, view, reply))));
+    }
+
+    /** Asks after the attach, because no server reports a client that waits for a takeover. */
+    private Reply<AttachedVolume> ifOnlyWriter(
+            VolumeId id, SocketAddress writer, Reply<AttachedVolume> reply) {
+        return Reply.then(
+                volume ->
+                        Background.call(
+                                () -> {
+                                    owners.admitWriter(id, writer);
+                                    return volume;
+                                },
+                                Reply.of(
+                                        _ -> volume.loop().execute(() -> reply.done(volume)),
+                                        (code, message) -> {
+                                            volume.loop().execute(volume::detach);
+                                            reply.failed(code, message);
+                                        })),
+                reply);
     }
 
     /** Attaches first, because only a takeover discovers a loss. */
     @Override
-    public void endLossReports(String name, Reply<ExportInfo> reply) {
-        attach(
+    public void endLossReports(String name, SocketAddress writer, Reply<ExportInfo> reply) {
+        attachWriter(
                 name,
+                writer,
                 Reply.then(
                         volume -> new LossDismissal(client, publication(name)).run(volume, reply),
                         reply));
     }
 
     @Override
-    public void take(String volume, Opener opener, boolean shared, Reply<String> export) {
-        Background.call(() -> new OwnerRequests(client).take(volume, opener, shared), export);
-    }
-
-    @Override
-    public void release(String export, Opener opener, Reply<String> volume) {
-        Background.call(
-                () ->
-                        new OwnerRequests(client)
-                                .release(volume(export), publication(export), opener),
-                volume);
+    public void answer(OwnerRequest request, SocketAddress host, Reply<List<String>> reply) {
+        Background.call(() -> owners.answer(request, host), reply);
     }
 
     @Override
@@ -235,13 +269,15 @@ public final class VolumeCatalog implements VolumeDirectory {
      * Looks up a volume, and refuses early if it is published to another node. The coordinator
      * makes the authoritative check. A publication that is newer than the list is refused too,
      * because it may be read-only.
+     *
+     * @param use also learns whether the metadata group has answered
      */
-    private void admitted(String name, Reply<?> reply, Consumer<VolumeView> use) {
+    private void admitted(String name, Reply<?> reply, BiConsumer<VolumeView, Boolean> use) {
         view(
                 new Query.ShowVolume(volume(name), /* retained= */ false, /* former= */ true),
                 publication(name),
                 reply,
-                view -> {
+                (view, current) -> {
                     Publications publications = view.volume().publications();
                     if (Admission.of(publications).refuses(publication(name))) {
                         reply.failed(
@@ -259,7 +295,7 @@ public final class VolumeCatalog implements VolumeDirectory {
                                 "publication '%s' belongs to an NVMe host that must authenticate, and cannot be used through NBD"
                                         .formatted(name));
                     } else {
-                        use.accept(view);
+                        use.accept(view, current);
                     }
                 });
     }
@@ -281,15 +317,18 @@ public final class VolumeCatalog implements VolumeDirectory {
      * publications, because an outdated list might refuse it wrongly.
      */
     private void view(
-            Query.ShowVolume query, long publication, Reply<?> reply, Consumer<VolumeView> use) {
+            Query.ShowVolume query,
+            long publication,
+            Reply<?> reply,
+            BiConsumer<VolumeView, Boolean> use) {
         Consumer<VolumeLookup.Found> pass =
                 found -> {
                     if (!found.view().volume().answersTo(query.name())) {
                         reply.failed(ErrorCode.UNAVAILABLE, renamed(query.name()));
                     } else if (found.current() || publication != 0) {
-                        use.accept(found.view());
+                        use.accept(found.view(), found.current());
                     } else {
-                        use.accept(VolumeLookup.with(found.view(), Publications.NONE));
+                        use.accept(VolumeLookup.with(found.view(), Publications.NONE), false);
                     }
                 };
         lookup.find(query.name(), query, Reply.then(pass, reply));

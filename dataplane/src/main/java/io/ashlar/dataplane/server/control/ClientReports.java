@@ -1,15 +1,12 @@
 package io.ashlar.dataplane.server.control;
 
 import io.ashlar.common.id.NodeNqn;
-import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.nbd.NbdServer;
 import io.ashlar.dataplane.nvme.ConnectedHost;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.AttachedClient;
 import io.ashlar.metadata.model.Holder;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -57,14 +54,14 @@ public final class ClientReports {
                 Stream.concat(
                                 nbd.get().stream()
                                         .map(one ->
-                                                client(one.volume(), "nbd", host(one.address()))),
+                                                AttachedClient.ofNbd(
+                                                        one.volume(),
+                                                        self.server(),
+                                                        one.address(),
+                                                        one.readOnly())),
                                 nvme.get().stream()
                                         .filter(host -> host.subsystem().snapshot().isEmpty())
-                                        .map(host ->
-                                                client(
-                                                        host.subsystem().volume(),
-                                                        "nvme",
-                                                        NodeNqn.withoutNumber(host.hostNqn()))))
+                                        .map(this::client))
                         .collect(Collectors.toSet());
         if (!sent.equals(Optional.of(clients)) || now - sentAt >= REPEAT_NANOS) {
             var _ =
@@ -80,11 +77,12 @@ public final class ClientReports {
         }
     }
 
-    private AttachedClient client(VolumeId volume, String protocol, String name) {
-        return new AttachedClient(volume, self.server(), protocol, name);
-    }
-
-    private static String host(SocketAddress address) {
-        return address instanceof InetSocketAddress remote ? remote.getHostString() : "local";
+    private AttachedClient client(ConnectedHost host) {
+        return new AttachedClient(
+                host.subsystem().volume(),
+                self.server(),
+                "nvme",
+                NodeNqn.withoutNumber(host.hostNqn()),
+                /* readOnly= */ false);
     }
 }

@@ -2,6 +2,7 @@ package io.ashlar.dataplane.nbd.protocol;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.volume.ExportInfo;
+import io.ashlar.dataplane.volume.OwnerRequest;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
@@ -117,13 +118,14 @@ public final class Dialogue {
                         apply(answer(name, new HandshakeInput.Found(info(name))));
                 case HandshakeEffect.AttachExport(String name) ->
                         apply(answer(name, new HandshakeInput.Attached(info(name))));
-                case HandshakeEffect.TakeVolume(OwnerRequest request) ->
+                case HandshakeEffect.Forward(OwnerRequest.OfExport request) ->
                         apply(
                                 answer(
                                         request.export(),
-                                        new HandshakeInput.OwnerChanged(request.export() + ":7")));
-                case HandshakeEffect.ReleaseVolume _ ->
-                        apply(new HandshakeInput.OwnerChanged("vol"));
+                                        new HandshakeInput.Answered(
+                                                List.of(request.export() + ":7"))));
+                case HandshakeEffect.Forward _ ->
+                        apply(new HandshakeInput.Answered(List.of("secret 1", "ro 2", "vol 3")));
                 case HandshakeEffect.StartTls() -> {
                     encrypted = true;
                     reader = HandshakeReader.fromOption(MAX_OPTION_BYTES);

@@ -5,6 +5,7 @@ import io.ashlar.common.id.Opener;
 import io.ashlar.dataplane.fuzz.Coverage;
 import io.ashlar.dataplane.fuzz.FuzzTarget;
 import io.ashlar.dataplane.volume.ExportInfo;
+import io.ashlar.dataplane.volume.OwnerRequest;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
@@ -60,7 +61,10 @@ public final class HandshakeFuzz implements FuzzTarget {
         UUID id = new UUID(1, 2);
         return Dialogue.optionBytes(
                 code,
-                new OwnerRequest(export, new Opener("web", id, id, "nbd0", id), false).encode());
+                OwnerOption.of(
+                                new OwnerRequest.Take(
+                                        export, new Opener("web", id, id, "nbd0", id, ""), false))
+                        .data());
     }
 
     private static byte[] talk(int choice, byte[]... parts) {
@@ -148,8 +152,8 @@ public final class HandshakeFuzz implements FuzzTarget {
                         attached++;
                         answer(new HandshakeInput.Attached(info(name)));
                     }
-                    case HandshakeEffect.TakeVolume _, HandshakeEffect.ReleaseVolume _ ->
-                            answer(new HandshakeInput.OwnerChanged("vol:1"));
+                    case HandshakeEffect.Forward _ ->
+                            answer(new HandshakeInput.Answered(List.of("vol:1")));
                     case HandshakeEffect.StartTls() -> startTls();
                     case HandshakeEffect.BeginTransmission(Session session) -> begin(session);
                     case HandshakeEffect.Close(String reason) -> {

@@ -1,19 +1,25 @@
 package io.ashlar.dataplane.nbd.protocol;
 
 import static io.ashlar.dataplane.nbd.protocol.Dialogue.concat;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.Consistency;
 import io.ashlar.common.id.Opener;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.dataplane.volume.OwnerRequest;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -408,60 +414,90 @@ class HandshakeTest {
                 dialogue.answers().stream().map(Dialogue.Answer::kind).toList());
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "true, vol, vol:7",
-        "true, ro, ro",
-        "true, vol:3, vol:3",
-        "false, vol:7, vol",
-        "false, ro, ro"
-    })
-    void onlyAWriterWithoutAPublicationBecomesAnOwner(boolean takes, String name, String export) {
-        int option = takes ? OptionCode.TAKE : OptionCode.RELEASE;
+    private static Dialogue send(OwnerRequest request) {
+        OwnerOption option = OwnerOption.of(request);
+        return Dialogue.plain().option(option.code(), option.data());
+    }
 
-        Dialogue dialogue = Dialogue.plain().option(option, ownerRequest(name).encode());
+    private static List<Dialogue.Answer> lines(int option, String... lines) {
+        return Stream.concat(
+                        Stream.of(lines)
+                                .map(line ->
+                                        new Dialogue.Answer(
+                                                option,
+                                                OptionReply.SERVER,
+                                                HexFormat.of()
+                                                        .formatHex(OptionReply.server(line)))),
+                        Stream.of(new Dialogue.Answer(option, OptionReply.ACK, "")))
+                .toList();
+    }
 
+    @Test
+    void onlyAWriterBecomesAnOwner() {
+        assertEquals(lines(OptionCode.TAKE, "vol:7"), send(take("vol")).answers());
+        assertEquals(lines(OptionCode.TAKE), send(take("ro")).answers());
+    }
+
+    @Test
+    void aMachineLearnsOnlyOfTheFreezesOfVolumesThatItMayWrite() {
         assertEquals(
-                List.of(
-                        new Dialogue.Answer(
-                                option,
-                                OptionReply.SERVER,
-                                HexFormat.of().formatHex(OptionReply.server(export))),
-                        new Dialogue.Answer(option, OptionReply.ACK, "")),
-                dialogue.answers());
+                lines(OptionCode.AWAIT_FREEZES, "vol 3"),
+                send(new OwnerRequest.AwaitFreezes(new UUID(3, 4))).answers());
     }
 
     @Test
     void refusesAnOwnerWithoutAccessOrWithMalformedData() {
-        Dialogue dialogue = Dialogue.plain();
-
+        assertEquals(OptionReply.ERR_POLICY, send(take("secret")).lastKind());
         assertEquals(
                 OptionReply.ERR_POLICY,
-                dialogue.option(OptionCode.TAKE, ownerRequest("secret").encode()).lastKind());
+                send(new OwnerRequest.ExpectMigration("secret")).lastKind());
         assertEquals(
-                OptionReply.ERR_UNKNOWN,
-                dialogue.option(OptionCode.TAKE, ownerRequest("none").encode()).lastKind());
+                OptionReply.ERR_POLICY,
+                send(new OwnerRequest.ReportFreeze(
+                                "secret", new SnapshotId(1), Consistency.FROZEN, ""))
+                        .lastKind());
+        assertEquals(OptionReply.ERR_UNKNOWN, send(take("none")).lastKind());
+        assertEquals(OptionReply.ERR_INVALID, send(take("a\nb")).lastKind());
         assertEquals(
-                OptionReply.ERR_INVALID,
-                dialogue.option(OptionCode.TAKE, ownerRequest("a\nb").encode()).lastKind());
-        assertEquals(OptionReply.ERR_INVALID, dialogue.option(OptionCode.RELEASE).lastKind());
+                OptionReply.ERR_INVALID, Dialogue.plain().option(OptionCode.RELEASE).lastKind());
     }
 
     @Test
-    void anOwnersRequestKeepsItsBytes() {
-        OwnerRequest request = ownerRequest("vol");
-        String ids = "%016x".repeat(6).formatted(1, 2, 3, 4, 5, 6);
-
-        assertEquals(
-                "00000001" + ids + HexFormat.of().formatHex(ascii("web\nnbd0\nvol")),
-                HexFormat.of().formatHex(request.encode()));
-        assertEquals(Optional.of(request), OwnerRequest.parse(request.encode()));
+    void anOwnersRequestsKeepTheirBytes() {
+        String id = "00000000-0000-000%d-0000-00000000000%d";
+        String opener =
+                String.join(
+                        "\n",
+                        "web",
+                        id.formatted(1, 2),
+                        id.formatted(3, 4),
+                        "nbd0",
+                        id.formatted(5, 6),
+                        "guest");
+        Map.of(
+                        take("vol"),
+                        "vol\n" + opener + "\nmigration",
+                        new OwnerRequest.Release("vol:7", take("vol").opener()),
+                        "vol:7\n" + opener + "\n",
+                        new OwnerRequest.ExpectMigration("vol"),
+                        "vol",
+                        new OwnerRequest.AwaitFreezes(new UUID(3, 4)),
+                        id.formatted(3, 4),
+                        new OwnerRequest.ReportFreeze(
+                                "vol:7", new SnapshotId(9), Consistency.CRASH, "why"),
+                        "vol:7\n9\nCRASH\nwhy")
+                .forEach((request, text) -> {
+                    OwnerOption option = OwnerOption.of(request);
+                    assertArrayEquals(ascii(text), option.data());
+                    assertEquals(
+                            Optional.of(request), OwnerOption.parse(option.code(), ascii(text)));
+                });
     }
 
-    private static OwnerRequest ownerRequest(String export) {
-        return new OwnerRequest(
+    private static OwnerRequest.Take take(String export) {
+        return new OwnerRequest.Take(
                 export,
-                new Opener("web", new UUID(1, 2), new UUID(3, 4), "nbd0", new UUID(5, 6)),
+                new Opener("web", new UUID(1, 2), new UUID(3, 4), "nbd0", new UUID(5, 6), "guest"),
                 true);
     }
 }

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.server.attach;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.server.ScriptedClient;
 import io.ashlar.dataplane.shard.Placements;
@@ -55,7 +56,7 @@ final class VolumeCatalogTest {
     void listsWhatOpensByItsName() throws Exception {
         CompletableFuture<List<String>> names = new CompletableFuture<>();
         Placements none = new Placements(List.of());
-        new VolumeCatalog(client, none, new VolumeOpener(client, none))
+        new VolumeCatalog(client, none, new VolumeOpener(client, none), new ServerId("a"))
                 .list(
                         Reply.of(
                                 found ->
@@ -75,7 +76,7 @@ final class VolumeCatalogTest {
     private Optional<ErrorCode> refusal(String export) throws Exception {
         CompletableFuture<Optional<ErrorCode>> result = new CompletableFuture<>();
         Placements none = new Placements(List.of());
-        new VolumeCatalog(client, none, new VolumeOpener(client, none))
+        new VolumeCatalog(client, none, new VolumeOpener(client, none), new ServerId("a"))
                 .find(
                         export,
                         Reply.of(

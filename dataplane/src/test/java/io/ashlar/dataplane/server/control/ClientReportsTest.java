@@ -38,11 +38,11 @@ final class ClientReportsTest {
         for (int port : new int[] {1000, 1001}) {
             connections.add(
                     new NbdServer.Attachment(
-                            VOLUME, InetSocketAddress.createUnresolved("10.0.0.9", port)));
+                            VOLUME, InetSocketAddress.createUnresolved("10.0.0.9", port), false));
         }
         reports.poll(0);
         assertEquals(
-                List.of(new AttachedClient(VOLUME, SERVER, "nbd", "10.0.0.9")),
+                List.of(new AttachedClient(VOLUME, SERVER, "nbd", "10.0.0.9", false)),
                 sent.getLast().clients());
     }
 
@@ -52,7 +52,8 @@ final class ClientReportsTest {
         reports.poll(9 * SECOND);
         assertEquals(1, sent.size());
         reports.poll(10 * SECOND);
-        connections.add(new NbdServer.Attachment(VOLUME, UnixDomainSocketAddress.of("/run/nbd")));
+        connections.add(
+                new NbdServer.Attachment(VOLUME, UnixDomainSocketAddress.of("/run/nbd"), false));
         reports.poll(11 * SECOND);
         assertEquals(
                 List.of(0, 0, 1), sent.stream().map(report -> report.clients().size()).toList());

@@ -71,6 +71,7 @@ public final class Applier {
             case Event.SnapshotTaken e -> SnapshotChanges.taken(tables, e);
             case Event.SnapshotDeleted e -> SnapshotChanges.deleted(tables, e);
             case Event.SnapshotAdvanced e -> SnapshotGroupChanges.advanced(tables, e);
+            case Event.FreezeRecorded e -> SnapshotChanges.frozen(tables, e);
             case Event.SnapshotGivenUp e -> SnapshotGroupChanges.givenUp(tables, e);
             case Event.SelectorSet e -> SelectorChanges.set(tables, e);
             case Event.StoreSet e -> StoreChanges.set(tables, e);

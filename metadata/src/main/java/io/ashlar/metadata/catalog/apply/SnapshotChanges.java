@@ -5,6 +5,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.Outcome.Applied;
 import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.EndedSnapshots;
+import io.ashlar.metadata.catalog.rules.FreezeRule;
 import io.ashlar.metadata.catalog.rules.SnapshotGroups;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
@@ -98,6 +99,17 @@ final class SnapshotChanges {
             tables.remove(Schema.PLANNED, e.snapshot());
             ScheduleChanges.recordResult(tables, cut, "");
         }
+        return Outcome.DONE;
+    }
+
+    static Outcome frozen(Tables tables, Event.FreezeRecorded e) {
+        Optional<SnapshotRow> row =
+                Views.snapshot(tables, e.volume(), e.snapshot())
+                        .filter(found -> FreezeRule.allows(found, e.next()));
+        if (row.isEmpty()) {
+            return new Stale("the freeze for snapshot " + e.snapshot() + " has changed");
+        }
+        tables.put(Schema.SNAPSHOTS, row.get().key(), row.get().withConsistency(e.next()));
         return Outcome.DONE;
     }
 

@@ -9,7 +9,6 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.model.AttachedClient;
 import io.ashlar.metadata.model.Owner;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
@@ -25,7 +24,8 @@ final class OwnerPlans {
     static Plan take(TablesView tables, LeaderView leader, Command.TakeVolume c) {
         VolumeRow volume = VolumePlans.existing(tables, c.volume());
         Publications now = volume.publications();
-        if (!now.ownedBy(c.opener()::equals).isEmpty()) {
+        if (!now.ownedBy(c.opener()::equals).isEmpty()
+                || (volume.isShared() && now.rows().isEmpty())) {
             return new Plan.Answered(Views.answer(tables, volume.id()));
         }
         Owner owner = new Owner(c.opener(), leader.clockMillis());
@@ -39,12 +39,20 @@ final class OwnerPlans {
                 new Publications(
                         now.changes(),
                         now.rows().stream().filter(row -> !gone.contains(row)).toList());
-        // Two machines with one host name cannot share a volume, because node names are unique.
-        Refusal.throwIfPresent(
-                ErrorCode.IN_USE, others.of(owner.node()).map(row -> row.obstacle(volume.name())));
-        PublicationPlans.checkOthers(volume.name(), others, c.shared());
-        return new Plan.Proposed(
-                new Event.VolumePublished(volume.id(), others.with(owner, c.shared())));
+        // Node names are unique, and two machines may have one host name.
+        if (others.of(owner.node()).isPresent() || !isMigration(c, others)) {
+            Refusal.throwIfPresent(ErrorCode.IN_USE, others.obstacle(volume.name()));
+        }
+        return new Plan.Proposed(new Event.VolumePublished(volume.id(), others.with(owner)));
+    }
+
+    /** Whether the only other owner is the source of the opener's guest. */
+    private static boolean isMigration(Command.TakeVolume c, Publications others) {
+        String guest = c.opener().guest();
+        return c.migration()
+                && !guest.isEmpty()
+                && !others.several()
+                && !others.ownedBy(source -> source.guest().equals(guest)).isEmpty();
     }
 
     /** The new publication would fence them. */
@@ -55,10 +63,7 @@ final class OwnerPlans {
         Answer.Clients found =
                 ClientLists.answer(tables, leader, new Query.ListClients(List.of(volume.id())));
         if (!found.clients().isEmpty()) {
-            AttachedClient first = found.clients().getFirst();
-            throw Refusal.conflict(
-                    "volume '%s' is in use by an NBD client at %s, through server '%s': disconnect it first"
-                            .formatted(volume.name(), first.client(), first.server()));
+            throw Refusal.conflict(found.clients().getFirst().obstacle(volume.name()));
         }
         if (!found.complete()) {
             throw Refusal.unavailable(

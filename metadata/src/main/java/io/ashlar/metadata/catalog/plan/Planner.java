@@ -53,6 +53,7 @@ public final class Planner {
             case Command.ConfigureVolume c -> PolicyPlans.configure(tables, leader, c);
             case Command.PlanSnapshots c -> SnapshotPlans.plan(tables, c);
             case Command.SnapshotTaken c -> SnapshotPlans.taken(tables, c);
+            case Command.RecordFreeze c -> SnapshotPlans.frozen(tables, c);
             case Command.DeleteSnapshot c -> SnapshotPlans.delete(tables, c);
             case Command.AdvanceSnapshot c -> SnapshotGroupPlans.advance(tables, c);
             case Command.GiveUpSnapshot c -> SnapshotGroupPlans.giveUp(tables, c);

@@ -212,7 +212,7 @@ final class PublicationPlans {
         }
     }
 
-    static void checkOthers(String name, Publications now, boolean shared) {
+    private static void checkOthers(String name, Publications now, boolean shared) {
         List<Publication> others = now.rows();
         for (Publication other : others) {
             if (!shared || !other.shared()) {

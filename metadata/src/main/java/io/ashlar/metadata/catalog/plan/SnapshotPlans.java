@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Plan.Answered;
 import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.FlattenRule;
+import io.ashlar.metadata.catalog.rules.FreezeRule;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.SnapshotGroups;
@@ -16,6 +17,7 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
@@ -35,6 +37,8 @@ public final class SnapshotPlans {
 
     /** The maximum size of a snapshot group, in which all volumes wait for the slowest. */
     public static final int MAX_PER_GROUP = 100;
+
+    private static final int MAX_FAILURE = 400;
 
     private SnapshotPlans() {}
 
@@ -87,7 +91,8 @@ public final class SnapshotPlans {
                                     volume.sizeBytes(),
                                     atMillis,
                                     List.of())
-                            .withOrigin(volume.origin()));
+                            .withOrigin(volume.origin())
+                            .withConsistency(FreezeRule.first(volume)));
         }
         return together && rows.size() > 1 ? grouped(rows) : rows;
     }
@@ -207,6 +212,20 @@ public final class SnapshotPlans {
                         .map(ExtentCut::extent)
                         .toList()
                         .equals(volume.extents().subList(0, cuts.size()));
+    }
+
+    static Plan frozen(TablesView tables, Command.RecordFreeze c) {
+        if (Views.snapshot(tables, c.volume(), c.snapshot())
+                .filter(row -> FreezeRule.allows(row, c.next()))
+                .isEmpty()) {
+            throw Refusal.conflict("the snapshot no longer waits for this freeze");
+        }
+        return new Proposed(
+                new Event.FreezeRecorded(
+                        c.volume(),
+                        c.snapshot(),
+                        c.next(),
+                        Utf8.oneLine(c.failure(), MAX_FAILURE)));
     }
 
     static Plan delete(TablesView tables, Command.DeleteSnapshot c) {

@@ -181,6 +181,7 @@ public final class Conflicts {
                     Event.SettingsChanged _,
                     Event.SnapshotAdvanced _,
                     Event.SnapshotGivenUp _,
+                    Event.FreezeRecorded _,
                     Event.SnapshotLabelled _,
                     Event.SnapshotTaken _,
                     Event.TokenCreated _,

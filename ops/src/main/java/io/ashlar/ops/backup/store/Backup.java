@@ -1,6 +1,7 @@
 package io.ashlar.ops.backup.store;
 
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.Consistency;
 import io.ashlar.common.value.Copy;
 import io.ashlar.metadata.model.SnapshotRow;
 import java.util.Objects;
@@ -25,6 +26,7 @@ import java.util.Objects;
  * @param encrypted whether the volume was encrypted; the target of a restore must then be
  *     encrypted, too
  * @param map the location of the backup's block map ({@link BackupMap})
+ * @param consistency the snapshot's, as users see it; roots from before release 0.4.0 have none
  */
 public record Backup(
         int format,
@@ -39,13 +41,15 @@ public record Backup(
         long sent,
         String mark,
         boolean encrypted,
-        Place map) {
+        Place map,
+        String consistency) {
 
     static final int FORMAT = 1;
 
-    /** Replaces the null cluster of an old root with the empty string. */
+    /** Supplies what an old root lacks. */
     public Backup {
         cluster = Objects.requireNonNullElse(cluster, "");
+        consistency = Objects.requireNonNullElse(consistency, Consistency.CRASH.text());
     }
 
     /** Returns {@code VOLUME@NAME}. */

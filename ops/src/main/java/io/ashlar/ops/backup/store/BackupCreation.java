@@ -205,7 +205,8 @@ final class BackupCreation {
                         packs.bytes(),
                         SnapshotMark.of(snapshot).toString(),
                         source.encrypted(),
-                        place);
+                        place,
+                        snapshot.consistency().text());
         return new Root(
                 backup,
                 new Root.Extension(

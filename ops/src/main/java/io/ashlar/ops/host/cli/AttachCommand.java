@@ -1,42 +1,33 @@
 package io.ashlar.ops.host.cli;
 
-import io.ashlar.common.config.ClusterAddresses;
-import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.MachineList;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.id.Opener;
-import io.ashlar.common.id.PublishedName;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
-import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.attach.Attachment;
-import io.ashlar.ops.attach.NbdConnector;
+import io.ashlar.ops.attach.NbdCluster;
 import io.ashlar.ops.attach.NbdDevice;
-import io.ashlar.ops.attach.Ownership;
+import io.ashlar.ops.attach.OwnedDevice;
 import io.ashlar.ops.cli.session.OnOff;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cluster.Arguments;
 import io.ashlar.ops.daemon.ServiceManager;
 import io.ashlar.ops.host.AttachReport;
+import io.ashlar.ops.host.freeze.Freezable;
+import io.ashlar.ops.host.freeze.FreezeScript;
+import io.ashlar.ops.host.freeze.Freezer;
+import io.ashlar.ops.host.relay.KeptDevices;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.tool.IfEnded;
-import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -51,14 +42,9 @@ import picocli.CommandLine.Parameters;
                         + "'detach'. Needs root and the Linux nbd module.")
 public final class AttachCommand implements Runnable {
 
-    private record Grant(Ownership ownership, String export) {}
-
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(15);
 
     private final Session session;
-
-    /** Guarded by this object, so that a shutdown waits for a pending attachment. */
-    private Optional<Grant> grant = Optional.empty();
 
     @Parameters(paramLabel = "VOLUME")
     private String volume = "";
@@ -72,12 +58,7 @@ public final class AttachCommand implements Runnable {
                             + "process takes over the attachment.")
     private NbdDevice device = new NbdDevice(0);
 
-    @Option(
-            names = "--server",
-            split = ",",
-            paramLabel = "HOST:PORT",
-            description = "The NBD addresses to try, in order (default: all live servers).")
-    private List<HostPort> servers = new ArrayList<>();
+    @Mixin private final ServerOption servers = new ServerOption();
 
     @Option(
             names = "--connections",
@@ -114,10 +95,11 @@ public final class AttachCommand implements Runnable {
     private Optional<OnOff> requireTls = Optional.empty();
 
     @Option(
-            names = "--shared",
+            names = "--relay",
+            paramLabel = "PATH",
             description =
-                    "Lets other machines attach the volume with --shared too, as a cluster file system needs.")
-    private boolean shared;
+                    "Lets the relay at this socket keep the device connected, and exits when it is attached.")
+    private Optional<Path> relay = Optional.empty();
 
     public AttachCommand(Session session) {
         this.session = session;
@@ -125,70 +107,57 @@ public final class AttachCommand implements Runnable {
 
     @Override
     public void run() {
-        Attachment.Wish _ = request(volume); // refuses invalid options before anything is taken
-
-        Opener opener = Ownership.openerOf("nbd" + device.index());
-        // systemd ends this process directly after the detachment, before it may have noticed that.
-        try (IfEnded _ = new IfEnded(this::releaseIfDetached)) {
-            try (Attachment attachment = attach(opener)) {
-                session.print(
-                        new AttachReport(
-                                volume,
-                                device.toString(),
-                                attachment.server().toString(),
-                                attachment.bytes(),
-                                connections,
-                                attachment.takenOver()));
+        OwnedDevice.Options options = options();
+        if (relay.isPresent()) {
+            session.print(
+                    new KeptDevices.Request(options, servers.options(session)).send(relay.get()));
+            return;
+        }
+        NbdCluster cluster = servers.cluster(session);
+        OwnedDevice owned = new OwnedDevice(cluster, options, volume);
+        // A supervisor may end this process directly after the detachment, before it has noticed
+        // that.
+        try (IfEnded _ = new IfEnded(() -> releaseIfDetached(owned))) {
+            try (Attachment attachment = owned.attach();
+                    Freezer freezer =
+                            Freezer.start(
+                                    cluster, FreezeScript.installed(Path.of(FreezeScript.HOOKS)))) {
+                if (!owned.export().equals(volume)) {
+                    Freezable.ofDevice(owned.export(), attachment.volumeId(), device)
+                            .ifPresent(freezer::add);
+                }
+                session.print(AttachReport.of(options, attachment));
                 ServiceManager.ready();
                 attachment.keep(() -> true);
             } finally {
-                releaseIfDetached();
+                releaseIfDetached(owned);
             }
         }
         session.print(new DoneReport("detached", device.toString()));
     }
 
-    /** The lock keeps two commands for one device from replacing each other's grant. */
-    private synchronized Attachment attach(Opener opener) {
-
-        Path file = Path.of("/run/ashlar-nbd" + device.index() + ".lock");
-        try (FileChannel lock =
-                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            lock.lock();
-            NbdConnector connector = connector(opener);
-            return Attachment.make(connector, request(export(connector, opener)), this::addresses);
-        } catch (IOException e) {
-            throw StorageException.io("this command needs root, and cannot lock " + file, e);
+    private OwnedDevice.Options options() {
+        if (requireTls.equals(Optional.of(OnOff.ON)) && session.tlsDirectory().isEmpty()) {
+            throw new StorageException(ErrorCode.INVALID, "--require-tls needs --tls DIR");
         }
+        boolean prefersPlainText =
+                requireTls.equals(Optional.of(OnOff.OFF))
+                        && session.tlsDirectory().flatMap(MachineList::in).isEmpty();
+        OwnedDevice.Options options =
+                new OwnedDevice.Options(
+                        volume, device, connections, timeout, deadTimeout, prefersPlainText);
+        var _ = Arguments.checked(() -> options.wish(volume)); // before anything is taken
+        return options;
     }
 
     /**
-     * Only a free device takes the volume. Any other would fence itself, or return after it was
-     * fenced.
+     * A failure is only a warning, because a supervisor would attach the volume again after an
+     * error.
      */
-    private String export(NbdConnector connector, Opener opener) {
-        Ownership ownership = new Ownership(connector, this::addresses, opener);
-        String export =
-                Attachment.isFree(device)
-                        ? ownership.take(volume, shared)
-                        : Attachment.exportOf(device, volume).orElse(volume);
-        grant = Optional.of(new Grant(ownership, export)).filter(_ -> !export.equals(volume));
-        return export;
-    }
-
-    /**
-     * A failure is only a warning, because systemd would attach the volume again after an error.
-     */
-    private synchronized void releaseIfDetached() {
-        if (grant.isEmpty() || uses(grant.get().export)) {
-            return;
-        }
-        Grant ended = grant.get();
-        grant = Optional.empty();
+    private void releaseIfDetached(OwnedDevice owned) {
         try {
             CompletableFuture.runAsync(
-                            () -> ended.ownership.release(ended.export),
-                            Thread.ofPlatform().daemon()::start)
+                            owned::releaseIfDetached, Thread.ofPlatform().daemon()::start)
                     .orTimeout(RELEASE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     .join();
         } catch (CompletionException e) {
@@ -199,88 +168,5 @@ public final class AttachCommand implements Runnable {
                                             volume,
                                             Reason.of(Objects.requireNonNull(e.getCause()))));
         }
-    }
-
-    private boolean uses(String export) {
-        return device.identity().isPresent()
-                ? Attachment.exportOf(device, volume).equals(Optional.of(export))
-                : !Attachment.isFree(device);
-    }
-
-    private NbdConnector connector(Opener opener) {
-        if (requireTls.equals(Optional.of(OnOff.ON)) && session.tlsDirectory().isEmpty()) {
-            throw new StorageException(ErrorCode.INVALID, "--require-tls needs --tls DIR");
-        }
-        boolean plain =
-                requireTls.equals(Optional.of(OnOff.OFF))
-                        && session.tlsDirectory().flatMap(MachineList::in).isEmpty()
-                        && isServedInPlainText(opener);
-        return plain ? NbdConnector.PLAIN : new NbdConnector(session::tls);
-    }
-
-    private boolean isServedInPlainText(Opener opener) {
-        try {
-            var _ = NbdConnector.PLAIN.probe(addresses(), export(NbdConnector.PLAIN, opener));
-            return true;
-        } catch (StorageException e) {
-            return false; // the attachment reports why, unless TLS is what was missing
-        }
-    }
-
-    private Attachment.Wish request(String export) {
-        return Arguments.checked(() ->
-                new Attachment.Wish(
-                        export,
-                        device,
-                        connections,
-                        timeout,
-                        deadTimeout,
-                        /* readOnly= */ false,
-                        /* owner= */ !export.equals(volume)));
-    }
-
-    private List<HostPort> addresses() {
-        return servers.isEmpty() ? servers(session, volume) : servers;
-    }
-
-    /**
-     * Returns the servers to try. A host cannot ask the metadata group, and uses the list that its
-     * agent maintains. So does a member while the group is down.
-     */
-    static List<HostPort> servers(Session session, String export) {
-        Optional<ClusterAddresses> known =
-                session.tlsDirectory()
-                        .map(ClusterAddresses::in)
-                        .filter(all -> !all.nbd().isEmpty());
-        if (known.isPresent() && known.get().metadata().isEmpty()) {
-            return spread(known.get().nbd(), export);
-        }
-        // The attachment lasts for months, so it keeps no connection to the group.
-        try (MetadataClient metadata = session.connect()) {
-            return bestFirst(
-                    metadata, PublishedName.of(export).map(PublishedName::volume).orElse(export));
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.UNAVAILABLE || known.isEmpty()) {
-                throw e;
-            }
-            return spread(known.get().nbd(), export);
-        }
-    }
-
-    /** Rotates the list, so that its first server does not get the clients of all volumes. */
-    private static List<HostPort> spread(List<HostPort> servers, String export) {
-        List<HostPort> rotated = new ArrayList<>(servers);
-        Collections.rotate(rotated, export.hashCode());
-        return rotated;
-    }
-
-    private static List<HostPort> bestFirst(MetadataClient metadata, String volume) {
-        return Addresses.of(
-                metadata.ask(
-                                new Query.ShowVolume(
-                                        volume, /* retained= */ false, /* former= */ true),
-                                Answer.Volume.class)
-                        .view(),
-                metadata.listServers().servers());
     }
 }

@@ -3,7 +3,10 @@ package io.ashlar.ops.host.cli;
 import io.ashlar.ops.attach.Attachment;
 import io.ashlar.ops.attach.NbdDevice;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.host.relay.HostRelay;
+import io.ashlar.ops.host.relay.KeptDevices;
 import io.ashlar.ops.report.DoneReport;
+import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -33,6 +36,11 @@ public final class DetachCommand implements Runnable {
     @Override
     public void run() {
         Attachment.end(device, force);
+        if (!KeptDevices.awaitRelease(Path.of(HostRelay.STATE), device)) {
+            session.warnings()
+                    .accept(
+                            "this machine still owns the volume, until its relay reaches the cluster");
+        }
         session.print(new DoneReport("detached", device.toString()));
     }
 }

@@ -1,13 +1,14 @@
 package io.ashlar.ops.host.cli;
 
 import io.ashlar.common.config.HostPort;
-import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.Opener;
+import io.ashlar.common.id.PublishedName;
 import io.ashlar.ops.attach.BulkExport;
-import io.ashlar.ops.attach.NbdConnector;
+import io.ashlar.ops.attach.ClientMachine;
+import io.ashlar.ops.attach.NbdCluster;
 import io.ashlar.ops.attach.NbdDevice;
-import io.ashlar.ops.attach.Ownership;
 import io.ashlar.ops.attach.ServedExport;
 import io.ashlar.ops.backup.store.SnapshotSource;
 import io.ashlar.ops.cli.config.HostConfigFiles;
@@ -15,12 +16,14 @@ import io.ashlar.ops.cli.config.OptionsFile;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.host.Formatting;
 import io.ashlar.ops.host.Mounts;
+import io.ashlar.ops.host.relay.ClusterOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -47,12 +50,7 @@ public final class MountCommand implements Runnable {
             description = "Creates this file system if the volume is blank. It never erases data.")
     private Optional<Formatting.Type> format = Optional.empty();
 
-    @Option(
-            names = "--server",
-            split = ",",
-            paramLabel = "HOST:PORT",
-            description = "The NBD addresses to try, in order (default: all live servers).")
-    private List<HostPort> servers = new ArrayList<>();
+    @Mixin private final ServerOption servers = new ServerOption();
 
     public MountCommand(Session session) {
         this.session = session;
@@ -60,36 +58,32 @@ public final class MountCommand implements Runnable {
 
     @Override
     public void run() {
+        NbdCluster cluster = servers.cluster(session);
         if (!MOUNTS.isConfigured(volume)) {
-            checkAvailable();
+            checkAvailable(cluster);
         }
         session.print(
                 MOUNTS.add(
                         volume,
                         directory,
                         attachOptions(),
-                        export -> connector().probe(addresses(), export),
+                        export -> probe(cluster, export),
                         this::formatting));
     }
 
     /** The unit would only log a refusal, and try again. */
-    private void checkAvailable() {
-        Ownership trial =
-                new Ownership(connector(), this::addresses, Ownership.openerOf("ashlar-mount"));
-        String export = trial.take(volume, /* shared= */ false);
+    private void checkAvailable(NbdCluster cluster) {
+        Opener trial = ClientMachine.opener("ashlar-mount", "");
+        String export = cluster.take(volume, trial, /* migration= */ false);
         if (export.equals(volume)) {
-            var _ = connector().probe(addresses(), export);
+            var _ = probe(cluster, export);
         } else {
-            trial.release(export);
+            cluster.release(export, trial);
         }
     }
 
-    private NbdConnector connector() {
-        return new NbdConnector(session::tls);
-    }
-
-    private List<HostPort> addresses() {
-        return servers.isEmpty() ? AttachCommand.servers(session, volume) : servers;
+    private static ServedExport probe(NbdCluster cluster, String export) {
+        return cluster.connector().probe(cluster.servers(export), export);
     }
 
     private Formatting formatting(ServedExport export) {
@@ -100,20 +94,24 @@ public final class MountCommand implements Runnable {
                         session.tls(),
                         () -> {},
                         BulkExport.TIMEOUT);
-        return new Formatting(format, () -> SnapshotSource.hasData(content));
+        return new Formatting(
+                format,
+                PublishedName.of(export.name()).isPresent(),
+                () -> SnapshotSource.hasData(content));
     }
 
     /**
      * Returns the options with which the unit, in another environment, reaches the same cluster.
      */
     private List<String> attachOptions() {
+        ClusterOptions options = servers.options(session);
         List<String> lines = new ArrayList<>();
         session.tlsDirectory().ifPresent(tls -> lines.add(HostConfigFiles.pathLine("tls", tls)));
-        servers.forEach(server -> lines.add("server = " + server));
-        if (servers.isEmpty() && session.tls().flatMap(TlsFiles::machines).isEmpty()) {
+        options.servers().forEach(server -> lines.add("server = " + server));
+        if (!options.metadata().isEmpty()) {
             lines.add(
                     "metadata = "
-                            + session.group().stream()
+                            + options.metadata().stream()
                                     .map(HostPort::toString)
                                     .collect(Collectors.joining(",")));
         }

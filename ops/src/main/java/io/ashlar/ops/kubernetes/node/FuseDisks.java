@@ -6,8 +6,11 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.FileTree;
 import io.ashlar.common.time.Polling;
 import io.ashlar.metadata.raft.storage.Disk;
+import io.ashlar.ops.attach.NbdCluster;
 import io.ashlar.ops.attach.NbdConnector;
 import io.ashlar.ops.attach.Relay;
+import io.ashlar.ops.attach.Route;
+import io.ashlar.ops.attach.ServedExport;
 import io.ashlar.ops.kubernetes.publish.Publishing;
 import io.ashlar.ops.tool.Tool;
 import java.io.IOException;
@@ -70,10 +73,15 @@ public final class FuseDisks implements Disks {
     private void takeOver(String volume) {
         Path stateDir = directory.resolve(volume);
         String export = read(stateDir, "export").orElseThrow();
-        Relay.Target target = new Relay.Target(export, volumeId(stateDir));
         relays.put(
                 volume,
-                Relay.takeOver(connector, socket(stateDir), target, () -> servers.apply(volume)));
+                Relay.start(
+                        socket(stateDir),
+                        Route.resumed(cluster(volume), export, volumeId(stateDir))));
+    }
+
+    private NbdCluster cluster(String volume) {
+        return new NbdCluster(connector, _ -> servers.apply(volume));
     }
 
     private static Optional<Long> volumeId(Path stateDir) {
@@ -101,12 +109,11 @@ public final class FuseDisks implements Disks {
         String export = Publishing.nbdExport(context);
         Path stateDir = of(volume);
         detach(volume); // clean up after an earlier attempt
-        Relay.Target target = Relay.Target.forNewClient(connector, servers.apply(volume), export);
+        Route route = Route.forNewClient(cluster(volume), export);
+        ServedExport target = route.choose(Duration.ZERO, () -> false).export();
         FileSystems.directory(stateDir);
         FileSystems.access(stateDir, () -> Files.createFile(file(stateDir)));
-        relays.put(
-                volume,
-                Relay.start(connector, socket(stateDir), target, () -> servers.apply(volume)));
+        relays.put(volume, Relay.start(socket(stateDir), route));
         target.volumeId().ifPresent(id -> write(stateDir, "id", id.toString()));
         write(stateDir, "export", export);
         startDaemon(stateDir, export, readOnly);

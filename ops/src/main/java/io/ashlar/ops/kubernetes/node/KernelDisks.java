@@ -7,6 +7,7 @@ import io.ashlar.common.id.PublishedName;
 import io.ashlar.common.time.Polling;
 import io.ashlar.metadata.raft.storage.Disk;
 import io.ashlar.ops.attach.Attachment;
+import io.ashlar.ops.attach.DeviceMonitor;
 import io.ashlar.ops.attach.NbdConnector;
 import io.ashlar.ops.attach.NbdDevice;
 import io.ashlar.ops.kubernetes.publish.Publishing;
@@ -49,7 +50,9 @@ public final class KernelDisks implements Disks {
     public KernelDisks(Function<String, List<HostPort>> servers, NbdConnector connector) {
         this.connector = connector;
         this.servers = servers;
-        attached().forEach(disk -> monitor(disk.device(), disk.name()).start());
+        for (Attached disk : attached().toList()) {
+            var _ = monitor(disk.device(), disk.name()).start();
+        }
     }
 
     private static Optional<Attached> identify(NbdDevice device) {
@@ -136,7 +139,7 @@ public final class KernelDisks implements Disks {
             Attachment.end(device, true);
             throw e;
         }
-        monitor(device, name).start(attachment);
+        var _ = monitor(device, name).start(attachment);
     }
 
     /** A device, and the export name and volume id with which it is attached. */

@@ -137,9 +137,7 @@ public final class ServerCommand implements Runnable, CheckedOptions {
             names = "--nbd-also",
             split = ",",
             paramLabel = "HOST:PORT",
-            description =
-                    "Further addresses to listen on for NBD clients. Use 0.0.0.0:PORT "
-                            + "for a floating address that moves between servers.")
+            description = "Further addresses to listen on for NBD clients.")
     private List<HostPort> nbdAlso = new ArrayList<>();
 
     @Option(

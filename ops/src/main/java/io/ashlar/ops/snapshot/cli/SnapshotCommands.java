@@ -89,7 +89,9 @@ public record SnapshotCommands(Session session, Confirmation confirmation) {
         Wait wait = session.newWait();
 
         SnapshotCreation creation = new SnapshotCreation(session, wait.timeout());
-        session.print(wait.enabled() ? creation.run(names) : creation.start(names));
+        SnapshotsReport report = wait.enabled() ? creation.run(names) : creation.start(names);
+        creation.failedFreezes(report).forEach(session.warnings());
+        session.print(report);
     }
 
     @Command(name = "list", description = "Lists the snapshots of a volume, or all.")

@@ -12,6 +12,7 @@ import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Parameter;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.host.HostPathsReport;
+import io.ashlar.ops.report.OwnerReport;
 import io.ashlar.ops.volume.Conditions;
 import io.ashlar.ops.volume.HostPublicationReport;
 import io.ashlar.ops.volume.NbdExportReport;
@@ -44,7 +45,13 @@ public final class PublicationRoutes {
 
     /** A publication has the field for its node's protocol. */
     record Publication(
-            String node, boolean readOnly, Optional<NvmeTarget> nvme, Optional<NbdTarget> nbd) {
+            String node,
+            boolean readOnly,
+            Optional<NvmeTarget> nvme,
+            Optional<NbdTarget> nbd,
+            @JsonPropertyDescription(
+                            "Present if the node has taken the volume itself. Deleting its publication fences it.")
+                    Optional<OwnerReport> owner) {
 
         static Publication of(HostPublicationReport published, Optional<HostPathsReport> paths) {
             NvmeReport host = published.target();
@@ -57,7 +64,11 @@ public final class PublicationRoutes {
                             published.requireAuth(),
                             paths);
             return new Publication(
-                    host.host(), host.readOnly(), Optional.of(target), Optional.empty());
+                    host.host(),
+                    host.readOnly(),
+                    Optional.of(target),
+                    Optional.empty(),
+                    Optional.empty());
         }
 
         static Publication of(NbdExportReport node) {
@@ -65,7 +76,8 @@ public final class PublicationRoutes {
                     node.node(),
                     node.readOnly(),
                     Optional.empty(),
-                    Optional.of(new NbdTarget(node.export(), node.uris())));
+                    Optional.of(new NbdTarget(node.export(), node.uris())),
+                    node.owner());
         }
     }
 

@@ -27,7 +27,7 @@ class RelayedCommandsTest {
             ExpireSnapshot
             FireSchedule FormCluster GiveUpSnapshot HoldSnapshot MatchVolumes
             MoveMirrors OnBehalf OriginCopied OverrideInSync PlanMirrors
-            RecordBackup RecordFlushes RecordIdle RecordIdleExtents RecordPeerSettings
+            RecordBackup RecordFlushes RecordFreeze RecordIdle RecordIdleExtents RecordPeerSettings
             RecordRequest RecordTrimmed RegisterRunner RegisterServer ReleaseHold ReleaseLease
             RelistMirror RemoveDevice RemoveMachine RemoveRemote RemoveRunner RemoveServer
             RemoveStore ReportCertificates ReportDevice ReportPeriod ReportRemote ReportRollback

@@ -37,7 +37,8 @@ class BackupTest {
                     4096,
                     "",
                     false,
-                    new Place("data/packs/a", 0, 1));
+                    new Place("data/packs/a", 0, 1),
+                    "crash");
 
     private static SnapshotRow snapshot(long volume, long id) {
         return new SnapshotRow(

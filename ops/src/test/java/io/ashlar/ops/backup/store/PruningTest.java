@@ -88,7 +88,8 @@ class PruningTest {
                             packs.bytes(),
                             "",
                             false,
-                            root);
+                            root,
+                            "crash");
             new Root(backup, Root.Extension.NONE).write(store, store.root(backup.name()));
             made.add(backup);
             saved.put(backup.name(), volume.clone());

@@ -36,7 +36,8 @@ class RetentionTest {
                 0,
                 "",
                 false,
-                new Place("", 0, 0));
+                new Place("", 0, 0),
+                "crash");
     }
 
     private static List<String> kept(BackupTask.Keep retention, List<Backup> backups) {

@@ -37,7 +37,8 @@ public final class SampleBackups {
                 0,
                 "",
                 false,
-                new Place("pack", 0, 1));
+                new Place("pack", 0, 1),
+                "crash");
     }
 
     /** Opens a store, and makes backups of the volume "db" with these names. */

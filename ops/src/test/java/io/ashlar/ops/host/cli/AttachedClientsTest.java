@@ -15,7 +15,11 @@ class AttachedClientsTest extends OnFakeSite {
     private void attach(String server, String protocol, String client) {
         AttachedClient attached =
                 new AttachedClient(
-                        site.view("db").volume().id(), new ServerId(server), protocol, client);
+                        site.view("db").volume().id(),
+                        new ServerId(server),
+                        protocol,
+                        client,
+                        false);
         site.change(server, fake -> fake.clients.add(attached));
     }
 

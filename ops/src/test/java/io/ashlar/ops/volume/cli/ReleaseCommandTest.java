@@ -20,7 +20,7 @@ class ReleaseCommandTest extends CommandRunner {
 
     private void take(int boot) {
         Opener opener =
-                new Opener("web", new UUID(1, 1), new UUID(2, boot), "nbd0", new UUID(3, boot));
+                new Opener("web", new UUID(1, 1), new UUID(2, boot), "nbd0", new UUID(3, boot), "");
         cluster.accept(new Command.TakeVolume(cluster.volume("data").volume().id(), opener, false));
     }
 
@@ -56,7 +56,8 @@ class ReleaseCommandTest extends CommandRunner {
                         cluster.volume("data").volume().id(),
                         cluster.process(1).server(),
                         "nbd",
-                        "10.0.0.7"));
+                        "10.0.0.7",
+                        false));
         fails("has no owner to fence", "release data --yes");
 
         cluster.accept(new Command.PublishVolume("data", "vm", false, false));

@@ -133,6 +133,14 @@ export const unpublish = (name, node, isLast) => ({
   steps: () => [{ method: 'DELETE', target: path`volumes/${name}/publications/${node}`, command: ['volume', 'unpublish', name, '--node', node] }],
 });
 
+export const release = (name, node, { machine, user }) => ({
+  label: 'Release',
+  title: `Release ${name}`,
+  note: `${user} on ${machine} may still be running. It is fenced: its requests fail, and the writes that it has not flushed may be lost.`,
+  confirm: name,
+  steps: () => [{ method: 'DELETE', target: path`volumes/${name}/publications/${node}`, command: ['release', name, '--yes'] }],
+});
+
 export function remove(volumes, go) {
   const names = subject(volumes.map(({ name }) => name));
   const sized = volumes.map(({ name, usedBytes }) => (usedBytes ? `${name} (${bytes(usedBytes)})` : name));

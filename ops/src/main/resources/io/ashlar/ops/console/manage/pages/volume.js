@@ -101,12 +101,19 @@ function attached({ clients: rows }) {
 
 function clients({ name, coordinator }, publications, { uris }) {
   const use = coordinator ? `In use, and coordinated by ${coordinator}.` : 'Idle.';
-  if (!publications.length) return [quiet(use, ' It is not published, so any NBD client can attach it.'), nbd({ export: name, uris })];
-  return [quiet(use), publications.map(({ node, readOnly, nvme: target, nbd: exported }) => [
+  if (!publications.length) return [quiet(use, ' It has no owner and is not published, so any NBD client can take it.'), nbd({ export: name, uris })];
+  return [quiet(use), publications.map(({ node, readOnly, nvme: target, nbd: exported, owner }) => owner ? ownerLine(name, node, owner) : [
     element('p.heading', {}, element('bdi', {}, node, readOnly && ' (read-only)'), buttons(action.unpublish(name, node, publications.length === 1))),
     target && nvme(target),
     exported && nbd(exported),
   ])];
+}
+
+function ownerLine(name, node, owner) {
+  const { machine, user, guest, since } = owner;
+  return element('p.heading', {},
+    element('span', {}, 'Owned by ', element('bdi', {}, `${user} on ${machine}`), element('span.quiet', {}, ` · since ${time(since)}`, guest && `, for the guest ${guest}`)),
+    buttons(action.release(name, node, owner)));
 }
 
 function nbd({ export: name, uris }) {
@@ -145,7 +152,7 @@ function tree({ name }, snapshots, sizes, clones, isReplica) {
     element('li', {}, volumeLink(clone.name), element('span.quiet', {}, ` · clone, ${size(clone.usedBytes)} of its own`))));
   const branch = (row) => element('li', {}, element('div.heading', {},
     element('span', {}, `@${row.name}`, element('span.quiet', {}, row.state === 'taken'
-      ? ` · ${time(row.at)}, deleting frees ${size(sizes.find(({ id }) => id === row.id)?.freesBytes)}` : ' · pending')),
+      ? ` · ${time(row.at)}, ${row.consistency}-consistent, deleting frees ${size(sizes.find(({ id }) => id === row.id)?.freesBytes)}` : ' · pending')),
     row.state === 'taken' && buttons(snapshot.clone(row), !isReplica && snapshot.revert(row), snapshot.remove(row))), clonesOf(row));
   return [
     element('ul', {}, element('li', {}, name, element('ul', {},

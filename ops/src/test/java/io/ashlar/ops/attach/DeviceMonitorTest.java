@@ -1,4 +1,4 @@
-package io.ashlar.ops.kubernetes.node;
+package io.ashlar.ops.attach;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

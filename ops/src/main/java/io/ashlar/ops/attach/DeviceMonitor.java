@@ -1,10 +1,9 @@
-package io.ashlar.ops.kubernetes.node;
+package io.ashlar.ops.attach;
 
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.time.Backoff;
-import io.ashlar.ops.attach.Attachment;
-import io.ashlar.ops.attach.NbdDevice;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -12,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Replaces the failed connections of one NBD device, on a thread of its own. */
-final class DeviceMonitor {
+public final class DeviceMonitor {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeviceMonitor.class);
 
@@ -30,15 +29,17 @@ final class DeviceMonitor {
      * @param needed whether the device is still attached
      * @param takeOver takes over the existing attachment
      */
-    DeviceMonitor(NbdDevice device, BooleanSupplier needed, Supplier<Attachment> takeOver) {
+    public DeviceMonitor(NbdDevice device, BooleanSupplier needed, Supplier<Attachment> takeOver) {
         this.device = device;
         this.needed = needed;
         this.takeOver = takeOver;
     }
 
-    /** Starts monitoring an attachment that this process has just made. */
-    void start(Attachment attached) {
-        start(() -> {
+    /**
+     * Starts monitoring an attachment that this process has just made, and returns the end of that.
+     */
+    public CompletableFuture<Void> start(Attachment attached) {
+        return start(() -> {
             try (attached) {
                 attached.keep(() -> !stopped);
             }
@@ -46,27 +47,26 @@ final class DeviceMonitor {
     }
 
     /** Ends the thread, which would otherwise go on to monitor the next volume on its device. */
-    void stop() {
+    public void stop() {
         stopped = true;
     }
 
     /** Takes over and monitors an attachment that an earlier process made. */
-    void start() {
-        start(this::keep);
+    public CompletableFuture<Void> start() {
+        return start(this::keep);
     }
 
-    private void start(Runnable first) {
-        Thread.ofPlatform()
-                .daemon()
-                .name("keep-" + device)
-                .start(() -> {
+    private CompletableFuture<Void> start(Runnable first) {
+        return CompletableFuture.runAsync(
+                () -> {
                     if (failed(first)) {
                         retry(
                                 () -> failed(this::keep),
                                 () -> !stopped && needed.getAsBoolean(),
                                 new Backoff(FIRST_RETRY, LONGEST_RETRY));
                     }
-                });
+                },
+                Thread.ofPlatform().daemon().name("keep-" + device)::start);
     }
 
     private void keep() {
