@@ -46,7 +46,7 @@ share rw "$logs" /var/log/libvirt
 for directory; do
   share "${directory%%:*}" "${directory#*:}" "${directory#*:}"
 done
-chroot "$root" install -d -g libvirt-qemu -m 2750 /run/ashlar
+chroot "$root" install -d -g libvirt-qemu -m 2770 /run/ashlar
 chroot "$root" install -d -o libvirt-qemu /run/migration
 
 # The shell stays, to reap orphans.

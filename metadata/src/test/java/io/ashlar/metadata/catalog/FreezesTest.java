@@ -116,6 +116,13 @@ class FreezesTest extends CatalogFixture {
     }
 
     @Test
+    void aMigrationWaitsForAFreeze() {
+        accepted(step(plannedSnapshot("db", "s"), Consistency.FROZEN));
+
+        refused(ErrorCode.UNAVAILABLE, new Command.TakeVolume(db, new Opener("mail", BOOT, BOOT, "qemu", BOOT, "vm"), true));
+    }
+
+    @Test
     void aLabelTurnsFreezesOff() {
         accepted(new Command.SetLabels("db", Map.of("freeze", "off"), Set.of()));
 

@@ -98,6 +98,15 @@ class OwnersTest extends CatalogFixture {
                 imported().volumes().require(db).publications().rows());
     }
 
+    @Test
+    void theDestinationOfAGuestWithoutAGrantGetsNone() {
+        forceLease(db, 1);
+        report(2, new AttachedClient(db, server(2), "nbd", "10.0.0.7", false));
+        accepted(take("mail", 2, 1, "qemu", "vm", true));
+
+        assertEquals(List.of(), grants());
+    }
+
     private void markShared() {
         accepted(new Command.SetLabels("db", Map.of("access", "shared"), Set.of()));
     }

@@ -80,7 +80,7 @@ final class ClientWatch implements Tunnel.Watch {
                         ? waiting
                         : timeouts.failsOver()
                                 && silence >= PROBE_AFTER_NANOS
-                                && ServerProbe.of(export.server()).hasFailedAfter(repliedAt);
+                                && ServerProbe.of(export.server()).hasFailedAfter(since);
         if (failed) {
             LOG.warn("{}: {} does not reply; reconnecting", export.name(), export.server());
         }

@@ -51,17 +51,22 @@ public final class OwnedDevice {
     private NbdCluster used;
     private String export;
 
-    /**
-     * Describes a device.
-     *
-     * @param export the device's grant, or the volume's name if it has none yet
-     */
-    public OwnedDevice(NbdCluster cluster, Options options, String export) {
+    /** Describes a device that may not be attached yet. */
+    public OwnedDevice(NbdCluster cluster, Options options) {
+        this(cluster, options, ClientMachine.opener("nbd" + options.device.index(), ""), options.volume);
+    }
+
+    /** Describes a device as an earlier process has left it. */
+    public OwnedDevice(NbdCluster cluster, Options options, Opener opener, String export) {
         this.cluster = cluster;
         this.used = cluster;
         this.options = options;
+        this.opener = opener;
         this.export = export;
-        this.opener = ClientMachine.opener("nbd" + options.device.index(), "");
+    }
+
+    public Opener opener() {
+        return opener;
     }
 
     /** Returns the device's grant, or the volume's name if it has none. */

@@ -42,8 +42,8 @@ public final class Relay implements AutoCloseable {
             return Optional.empty();
         }
 
-        /** Notes that the client is about to use the export of the last choice. */
-        default void opening() {}
+        /** Notes that the client has opened the export of the last choice. */
+        default void opened() {}
 
         /**
          * Notes that the connection has ended.

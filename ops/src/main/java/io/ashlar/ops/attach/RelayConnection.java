@@ -87,6 +87,7 @@ final class RelayConnection {
     }
 
     private boolean transmit(Upstream server) {
+        client.opened();
         ServedExport export = server.choice.export();
         LOG.info("{} is connected to {}", export.name(), export.server());
         ClientWatch watch = new ClientWatch(server.choice.route().timeouts(), export, dialect);
@@ -185,9 +186,6 @@ final class RelayConnection {
                 upstream.filter(server -> server.name.equals(name))
                         .map(Upstream::choice)
                         .orElseGet(() -> choose(name));
-        if (option == OptionCode.GO) {
-            client.opening();
-        }
         try {
             if (upstream.isEmpty()) {
                 upstream =

@@ -95,6 +95,9 @@ public record Mounts(Function<Path, Optional<NbdDevice>> configuredDevice) {
         AttachUnit unit = AttachUnit.of(volume);
         String type;
         try {
+            if (attached(volume).isEmpty() && Systemctl.isActive(unit.name())) {
+                Systemctl.run("stop", unit.name()); // it stays active after 'ashlar detach'
+            }
             unit.start();
             ServedExport export =
                     Attachment.exportOf(device, volume)

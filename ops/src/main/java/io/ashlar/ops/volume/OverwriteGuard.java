@@ -37,10 +37,15 @@ record OverwriteGuard(ClusterAccess cluster, VolumeRow volume, Consumer<String> 
     VolumeView prepare(RewriteContent content, boolean force) {
         requireUnused(force);
         if (content.source().kind() != RewriteSource.Kind.REVERT
-                && new VolumeExports(cluster).hasData(volume.name())) {
+                && mayHaveData()) {
             check(content);
         }
         return requireUnused(force); // the check may have taken hours
+    }
+
+    /** A server would refuse this machine while a client on another one is attached. */
+    private boolean mayHaveData() {
+        return view().hasLiveHolder() || new VolumeExports(cluster).hasData(volume.name());
     }
 
     /** Reads all of the new content. */

@@ -271,6 +271,13 @@ class HostRelayIT {
         awaitGrants("vm3", "vm3:4");
     }
 
+    /** Opens a volume with a program that has no file system to freeze. */
+    private void hold(String relay, String volume) {
+        Program holder = start(List.of("stdbuf", "-o0", "qemu-io", "-f", "raw", "nbd+unix:///%s?socket=%s".formatted(volume, scratch.resolve(relay))));
+        holder.say("write -f -P 7 0 4k");
+        holder.awaitMatch("the program writes", LIMIT, Pattern.compile("(wrote)"));
+    }
+
     private static void hook(String volume, String body) throws IOException {
         Files.writeString(scratch.resolve(volume), "#!/bin/sh\necho $1 >>$0.log\n" + body + "\n");
         Files.setPosixFilePermissions(
@@ -292,7 +299,7 @@ class HostRelayIT {
     void snapshotsAndBackupsRecordWhatTheFreezeHasAchieved() throws IOException {
         cluster.createVolume("vm4", "8MiB");
         Program relay = relay("a4");
-        new Guest("a4", "vm4").write();
+        hold("a4", "vm4");
         cluster.kill("server-1");
         assertEquals("crash", snapshot("vm4@plain"));
         assertFalse(io("a4", "vm4@plain", "read -P 7 0 4k").contains("failed"));
@@ -327,7 +334,7 @@ class HostRelayIT {
     void aFreezeEndsWithoutTheMetadataGroupAndWithoutTheRelay() throws IOException {
         cluster.createVolume("vm5", "8MiB");
         Program relay = relay("a5");
-        new Guest("a5", "vm5").write();
+        hold("a5", "vm5");
         hook("vm5", "[ $1 = thaw ] || until [ -e $0.go ]; do sleep 0.1; done");
         cluster.ashlar("snapshot", "create", "vm5@s", "--no-wait");
         Await.until("the hook runs", LIMIT, () -> calls("vm5").size() == 1);

@@ -62,7 +62,7 @@ final class OwnerRequests {
             return List.of();
         }
         return switch (request) {
-            case OwnerRequest.Take take -> take(take);
+            case OwnerRequest.Take take -> take(take, client);
             case OwnerRequest.Release release -> release(release);
             case OwnerRequest.ExpectMigration(String export) -> {
                 admit(find(export).id(), client, /* migration= */ true);
@@ -120,7 +120,7 @@ final class OwnerRequests {
         }
     }
 
-    private List<String> take(OwnerRequest.Take take) {
+    private List<String> take(OwnerRequest.Take take, SocketAddress client) {
         if (publication(take.export()) != 0) {
             return List.of();
         }
@@ -130,6 +130,9 @@ final class OwnerRequests {
                 awaitOtherClients(
                         Set.of(ErrorCode.CONFLICT, ErrorCode.UNAVAILABLE),
                         () -> metadata.submit(command, Answer.Volume.class).view().volume());
+        if (take.migration() && taken.publications().rows().isEmpty()) {
+admit(taken.id(), client, /* migration= */ true);
+}
         return taken.publications().ownedBy(take.opener()::equals).stream()
                 .map(grant -> new PublishedName(take.export(), grant.number()).toString())
                 .toList();

@@ -1,5 +1,8 @@
 package io.ashlar.metadata.catalog.plan;
 
+import io.ashlar.metadata.model.AttachedClient;
+import io.ashlar.common.id.Consistency;
+import java.util.Optional;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -31,9 +34,14 @@ final class OwnerPlans {
         Owner owner = new Owner(c.opener(), leader.clockMillis());
         PublicationPlans.checkNode(owner.node());
         Refusal.throwIfPresent(ErrorCode.IN_USE, RewriteRow.refusal(volume));
-        if (now.rows().isEmpty()) {
-            checkNoClients(tables, leader, volume);
+        if (c.migration()) {
+            checkNotFrozen(tables, volume);
         }
+        Optional<AttachedClient> plain = now.rows().isEmpty() ? anyClient(tables, leader, volume) : Optional.empty();
+        if (plain.isPresent() && c.migration()) { // the source has no grant, so the destination gets none
+            return new Plan.Answered(Views.answer(tables, volume.id()));
+        }
+        Refusal.throwIfPresent(ErrorCode.CONFLICT, plain.map(client -> client.obstacle(volume.name())));
         List<Publication> gone = now.ownedBy(c.opener()::succeeds);
         Publications others =
                 new Publications(
@@ -55,20 +63,23 @@ final class OwnerPlans {
                 && !others.ownedBy(source -> source.guest().equals(guest)).isEmpty();
     }
 
-    /** The new publication would fence them. */
-    private static void checkNoClients(TablesView tables, LeaderView leader, VolumeRow volume) {
+    /** Only the source's machine would thaw the guest. */
+    private static void checkNotFrozen(TablesView tables, VolumeRow volume) {
+        if (Views.snapshots(tables, volume.id()).stream().anyMatch(row -> !row.taken() && row.consistency() != Consistency.CRASH)) {
+            throw Refusal.unavailable("volume '%s' is being frozen for a snapshot: try again in a moment".formatted(volume.name()));
+        }
+    }
+
+    /** Returns a client without a publication, which a new one would fence. */
+    private static Optional<AttachedClient> anyClient(TablesView tables, LeaderView leader, VolumeRow volume) {
         if (volume.lease().holder().isEmpty()) {
-            return;
+            return Optional.empty();
         }
-        Answer.Clients found =
-                ClientLists.answer(tables, leader, new Query.ListClients(List.of(volume.id())));
-        if (!found.clients().isEmpty()) {
-            throw Refusal.conflict(found.clients().getFirst().obstacle(volume.name()));
-        }
-        if (!found.complete()) {
+        Answer.Clients found = ClientLists.answer(tables, leader, new Query.ListClients(List.of(volume.id())));
+        if (found.clients().isEmpty() && !found.complete()) {
             throw Refusal.unavailable(
-                    "the servers have not yet reported the clients of volume '%s': try again in a moment"
-                            .formatted(volume.name()));
+                    "the servers have not yet reported the clients of volume '%s': try again in a moment".formatted(volume.name()));
         }
+        return found.clients().stream().findFirst();
     }
 }

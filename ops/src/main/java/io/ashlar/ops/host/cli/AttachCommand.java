@@ -114,7 +114,7 @@ public final class AttachCommand implements Runnable {
             return;
         }
         NbdCluster cluster = servers.cluster(session);
-        OwnedDevice owned = new OwnedDevice(cluster, options, volume);
+        OwnedDevice owned = new OwnedDevice(cluster, options);
         // A supervisor may end this process directly after the detachment, before it has noticed
         // that.
         try (IfEnded _ = new IfEnded(() -> releaseIfDetached(owned))) {

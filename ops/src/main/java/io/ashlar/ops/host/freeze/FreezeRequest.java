@@ -41,7 +41,7 @@ record FreezeRequest(Freezable volume, String export, SnapshotId snapshot, long 
     boolean belongsWith(FreezeRequest other) {
         return group == other.group
                 || volume.equals(other.volume)
-                || (!volume.user().isEmpty() && volume.user().equals(other.volume.user()));
+                || (!volume.guest().isEmpty() && volume.guest().equals(other.volume.guest()));
     }
 
     /** Divides requests into the smallest sets that can be frozen independently. */

@@ -56,20 +56,13 @@ final class FreezeRound {
                 script.hookOf(request.volume().grant().volume())
                         .ifPresent(hook -> hookOf.put(request, hook)));
         Set<List<String>> hooks = Set.copyOf(hookOf.values());
-        Set<List<String>> users =
-                requests.stream()
-                        .map(request -> request.volume().user())
-                        .filter(user -> !user.isEmpty())
-                        .collect(Collectors.toSet());
         freeze(hooks);
+        Map<FreezeRequest, Set<List<String>>> targetsOf = new HashMap<>();
+        requests.forEach(request -> attempt(() -> targetsOf.put(request, request.volume().targets())));
+        Set<List<String>> users = targetsOf.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
         freeze(users);
         Function<FreezeRequest, Consistency> reached =
-                request ->
-                        hookOf.containsKey(request)
-                                ? Consistency.APPLICATION
-                                : frozen.containsKey(request.volume().user())
-                                        ? Consistency.FILE_SYSTEM
-                                        : Consistency.CRASH;
+                request -> reached(hookOf.containsKey(request), targetsOf.getOrDefault(request, Set.of()));
         Map<FreezeRequest, String> late = new ConcurrentHashMap<>();
         boolean proceeds = failure.isEmpty();
         if (proceeds) {
@@ -88,6 +81,14 @@ final class FreezeRound {
                         why.orElse(""));
             }
         });
+    }
+
+    /** A hook alone suffices for a volume without file systems, but not for a guest without an agent. */
+    private Consistency reached(boolean hasHook, Set<List<String>> targets) {
+        if (!frozen.keySet().containsAll(targets)) {
+            return Consistency.CRASH;
+        }
+        return hasHook ? Consistency.APPLICATION : targets.isEmpty() ? Consistency.CRASH : Consistency.FILE_SYSTEM;
     }
 
     private void freeze(Set<List<String>> targets) {

@@ -40,28 +40,33 @@ final class Grant {
     /** The volume's last owner may have just exited, on any machine. */
     private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(3);
 
-    /** A guest that boots after a power cut waits for the cluster, and one that runs does too. */
-    private static final Duration GUEST_TIMEOUT = ChronoUnit.FOREVER.getDuration();
+    /** A guest that boots after a power cut waits for the cluster. */
+    private static final Duration BOOT_TIMEOUT = ChronoUnit.FOREVER.getDuration();
 
-    /** For other programs, and for a name that may be misspelt. */
+    /** A running guest stands still while a disk is added to it. One that reconnects tries again. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** A guest opens each of its disks within this time of its start, or of the disk before. */
+    static final Duration START_TIME = Duration.ofMinutes(1);
 
     private final Freezer freezer;
     private final StateFiles<State> files;
     private volatile State state;
     private Optional<Route> route;
 
-    /** Guarded by {@link Grants}, as is {@link #reconnects}. */
+        private volatile long startingUntil = System.nanoTime();
+
+    /** Guarded by {@link Grants}, as is {@link #lost}. */
     int connections;
 
-    /** Whether the process has the volume open, even while it is not connected. */
-    boolean reconnects;
+    /** How many of the process's connections have failed, and are not yet replaced. */
+    int lost;
 
     Grant(Freezer freezer, StateFiles<State> files, State state) {
         this.freezer = freezer;
         this.files = files;
         this.state = state;
-        this.reconnects = state.volumeId.isPresent();
+        this.lost = state.volumeId.isPresent() ? 1 : 0;
         this.route =
                 state.volumeId.map(_ ->
                         Route.resumed(
@@ -81,29 +86,33 @@ final class Grant {
                 .filter(_ -> ObjectNames.isValid(now.volume));
     }
 
-    /** Takes the volume if it has not yet, and chooses the server for a connection. */
-    synchronized Route.Choice choose(boolean migration, BooleanSupplier connected) {
+    /** Whether a guest that was starting has just opened this volume. */
+    boolean isOfStartingGuest() {
+        return startingUntil - System.nanoTime() > 0;
+    }
+
+    /**
+     * Takes the volume if it has not yet, and chooses the server for a connection.
+     *
+     * @param starting whether the process has only just begun to open its disks
+     */
+    synchronized Route.Choice choose(boolean migration, boolean starting, BooleanSupplier connected) {
         boolean isGuest = !state.opener.guest().isEmpty();
+        boolean boots = isGuest && starting && state.volumeId.isEmpty();
         if (route.isEmpty()) {
-            String export = take(migration, isGuest ? GUEST_TIMEOUT : TIMEOUT, connected);
+            String export = take(migration, boots ? BOOT_TIMEOUT : TIMEOUT, connected);
             save(state.with(export, Optional.empty()));
-            route =
-                    Optional.of(
-                            isOwner()
-                                    ? Route.forNewClient(freezer.cluster(), export)
-                                    : Route.to(freezer.cluster(), export));
+            route = Optional.of(isOwner() ? Route.forNewClient(freezer.cluster(), export) : Route.to(freezer.cluster(), export));
         }
-        boolean exists = isOwner() || state.volumeId.isPresent();
-        Route.Choice choice =
-                route.get()
-                        .choose(
-                                !isGuest
-                                        ? Route.FAILOVER_TIMEOUT
-                                        : exists ? GUEST_TIMEOUT : TIMEOUT,
-                                connected);
+        // Without a grant, the name may be misspelt.
+        Duration timeout = boots && isOwner() ? BOOT_TIMEOUT : isGuest ? TIMEOUT : Route.FAILOVER_TIMEOUT;
+        Route.Choice choice = route.get().choose(timeout, connected);
         if (state.volumeId.isEmpty()) {
             save(state.with(choice.export().name(), choice.export().volumeId()));
             freezable().ifPresent(freezer::add);
+        }
+        if (boots) {
+            startingUntil = System.nanoTime() + START_TIME.toNanos();
         }
         return choice;
     }
@@ -141,6 +150,10 @@ final class Grant {
         if (isOwner() || (state.export.isEmpty() && ObjectNames.isValid(state.volume))) {
             freezer.cluster().release(state.export.orElse(state.volume), state.opener);
         }
+        forget();
+    }
+
+    synchronized void forget() {
         freezable().ifPresent(freezer::remove);
         files.delete(state.opener.request().toString());
     }

@@ -67,13 +67,25 @@ final class Grants {
         return grant;
     }
 
-    /** Records that a process has the volume open, or has closed it. */
-    synchronized void setOpen(Grant grant, boolean open) {
-        grant.reconnects = open;
+    /** Whether a process has just started, or has waited for its disks ever since. */
+    synchronized boolean isStarting(LocalProcess process) {
+        return process.age().compareTo(Grant.START_TIME) < 0
+                || held.entrySet().stream().anyMatch(entry -> entry.getKey().process.equals(process) && entry.getValue().isOfStartingGuest());
     }
 
-    synchronized void disconnect(Grant grant) {
+    /** Records that a connection has opened the volume, perhaps in place of one that had failed. */
+    synchronized void opened(Grant grant) {
+        grant.lost = Math.max(0, grant.lost - 1);
+    }
+
+    /**
+     * Records the end of a connection.
+     *
+     * @param failed whether the process had the volume open through it, and has not closed it
+     */
+    synchronized void disconnect(Grant grant, boolean failed) {
         grant.connections--;
+        grant.lost += failed ? 1 : 0;
     }
 
     /**
@@ -91,7 +103,8 @@ final class Grants {
                         grant.state().volume(),
                         e.getMessage());
                 if (e.code() == ErrorCode.IN_USE) { // this machine may no longer use the volume
-                    ended.remove(grant);
+grant.forget();
+ended.remove(grant);
                 }
             }
         }
@@ -102,7 +115,7 @@ final class Grants {
                 .removeIf(entry -> {
                     Grant grant = entry.getValue();
                     return grant.connections == 0
-                            && (!grant.reconnects || entry.getKey().process.hasExited())
+                            && (grant.lost == 0 || entry.getKey().process.hasExited())
                             && ended.add(grant);
                 });
     }

@@ -1,5 +1,6 @@
 package io.ashlar.ops.host.relay;
 
+import io.ashlar.common.id.PublishedName;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.PrivateFiles;
@@ -128,6 +129,7 @@ public final class HostRelay implements AutoCloseable {
     private final class Connection implements Relay.Client {
         private final UnixListener.Peer peer;
         private Optional<Grant> grant = Optional.empty();
+private boolean open;
 
         Connection(UnixListener.Peer peer) {
             this.peer = peer;
@@ -141,6 +143,9 @@ public final class HostRelay implements AutoCloseable {
                         ErrorCode.NOT_FOUND,
                         "the export must be the name of a volume or a snapshot");
             }
+if (PublishedName.of(export).isPresent()) { // it may be another owner's grant
+requireRoot("open a publication through the relay");
+}
             LocalProcess process =
                     LocalProcess.of(peer.pid())
                             .orElseThrow(() ->
@@ -154,21 +159,25 @@ public final class HostRelay implements AutoCloseable {
                             && Optional.ofNullable(expectedUntil.remove(export))
                                     .filter(until -> until - System.nanoTime() > 0)
                                     .isPresent();
-            return grant.get().choose(migration, connected);
+            return grant.get().choose(migration, grants.isStarting(process), connected);
         }
 
         @Override
-        public void opening() {
-            grants.setOpen(grant.orElseThrow(), true);
+        public void opened() {
+            open = true;
+            grants.opened(grant.orElseThrow());
         }
 
         @Override
         public void ended(boolean disconnected) {
-            if (disconnected) {
-                grants.setOpen(grant.orElseThrow(), false);
-            }
-            grant.ifPresent(grants::disconnect);
+            grant.ifPresent(held -> grants.disconnect(held, open && !disconnected));
             grant = Optional.empty();
+        }
+
+        private void requireRoot(String what) {
+            if (peer.uid() != 0 && peer.uid() != uid) {
+                throw new StorageException(ErrorCode.DENIED, "only root may " + what);
+            }
         }
 
         @Override
@@ -176,10 +185,7 @@ public final class HostRelay implements AutoCloseable {
             if (option != OptionCode.EXPECT_MIGRATION && option != OptionCode.KEEP_DEVICE) {
                 return Optional.empty();
             }
-            if (peer.uid() != 0 && peer.uid() != uid) {
-                throw new StorageException(
-                        ErrorCode.DENIED, "only root may ask the relay for this");
-            }
+            requireRoot("ask the relay for this");
             if (option == OptionCode.KEEP_DEVICE) {
                 return Optional.of(List.of(devices.attach(data)));
             }

@@ -1,5 +1,7 @@
 package io.ashlar.ops.host.relay;
 
+import io.ashlar.ops.attach.NbdCluster;
+import io.ashlar.common.id.Opener;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.time.Polling;
@@ -48,7 +50,7 @@ public final class KeptDevices {
         }
     }
 
-    private record State(Request request, String export, long volumeId) {}
+    private record State(Request request, Opener opener, String export, long volumeId) {}
 
     private final StateFiles<State> files;
     private final Function<ClusterOptions, Freezer> freezers;
@@ -60,7 +62,7 @@ public final class KeptDevices {
         this.files = files(directory);
         this.freezers = freezers;
         for (State state : files.read()) {
-            keep(state, device(state.request, state.export), Optional.empty());
+            keep(state, new OwnedDevice(cluster(state.request), state.request.options, state.opener, state.export), Optional.empty());
         }
     }
 
@@ -81,11 +83,11 @@ public final class KeptDevices {
                 RELEASE_TIMEOUT, () -> !Files.exists(files(directory).file(name(device))));
     }
 
-    private OwnedDevice device(Request request, String export) {
-        return new OwnedDevice(freezers.apply(request.cluster).cluster(), request.options, export);
-    }
+    private NbdCluster cluster(Request request) {
+return freezers.apply(request.cluster).cluster();
+}
 
-    private Object lock(NbdDevice device) {
+private Object lock(NbdDevice device) {
         return locks.computeIfAbsent(device, _ -> new Object());
     }
 
@@ -94,7 +96,7 @@ public final class KeptDevices {
         Request request = Json.MAPPER.readValue(json, Request.class);
         OwnedDevice.Options options = request.options;
         synchronized (lock(options.device())) {
-            OwnedDevice device = device(request, options.volume());
+            OwnedDevice device = new OwnedDevice(cluster(request), options);
             Attachment attachment;
             try {
                 attachment = device.attach();
@@ -102,7 +104,7 @@ public final class KeptDevices {
                 boolean _ = release(device, options);
                 throw e;
             }
-            State state = new State(request, device.export(), attachment.volumeId());
+            State state = new State(request, device.opener(), device.export(), attachment.volumeId());
             AttachReport report = AttachReport.of(options, attachment);
             keep(state, device, Optional.of(attachment));
             files.write(name(options.device()), state);

@@ -1,5 +1,6 @@
 package io.ashlar.ops.host.relay;
 
+import java.time.Duration;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.Opener;
 import io.ashlar.ops.attach.ClientMachine;
@@ -21,6 +22,8 @@ import java.util.regex.Pattern;
  *     unlike the JDK's start time it does not change when the clock is set
  */
 record LocalProcess(UUID boot, int pid, long startTicks) {
+    private static final int TICKS_PER_SECOND = 100;
+
     /** The start time is field 22 of proc_pid_stat(5). The name may contain anything. */
     private static final Pattern STATUS = Pattern.compile("(?s).*\\) [^ZX] (?:\\S+ ){18}(\\d+) .*");
 
@@ -51,6 +54,15 @@ record LocalProcess(UUID boot, int pid, long startTicks) {
 
     boolean hasExited() {
         return !of(pid).equals(Optional.of(this));
+    }
+
+    Duration age() {
+        try {
+            double uptime = Double.parseDouble(Files.readString(Path.of("/proc/uptime")).split(" ", 2)[0]);
+            return Duration.ofSeconds((long) uptime - startTicks / TICKS_PER_SECOND);
+        } catch (IOException e) {
+            throw StorageException.io("cannot read /proc/uptime", e);
+        }
     }
 
     /** Returns how it takes a volume. qemu has its guest's UUID among its arguments. */

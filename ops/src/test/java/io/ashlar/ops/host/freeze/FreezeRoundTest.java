@@ -104,9 +104,10 @@ class FreezeRoundTest {
     }
 
     @Test
-    void aGuestWithoutAnAgentCausesNoNotice() throws IOException {
-        assertEquals(
-                List.of("domfsfreeze", "CRASH"),
+    void aGuestWithoutAnAgentIsCrashConsistentDespiteItsHook() throws IOException {
+        program("db", "");
+
+        assertEquals(List.of("domfsfreeze", "CRASH"),
                 run("echo QEMU guest agent is not configured; exit 1"));
     }
 
@@ -123,6 +124,19 @@ class FreezeRoundTest {
                 List.of("domfsfreeze", "FROZEN", "domfsthaw", "CRASH the guest had already thawed"),
                 run(
                         "[ $3 = domfsfreeze ] && echo Froze 1 filesystem || echo Thawed 0 filesystems"));
+    }
+
+    @Test
+    void aGuestIsThawedAfterASignalAndAfterAPause() throws IOException {
+        assertEquals(
+                List.of("domfsfreeze", "domfsthaw", "domstate", "domfsthaw", "CRASH interrupted"),
+                run("""
+                    case $3 in
+                      domfsfreeze) echo interrupted; exit 143 ;;
+                      domstate) echo paused; touch resumed ;;
+                      domfsthaw) [ -e resumed ] || { echo domain is not running; exit 1; } ;;
+                    esac
+                    """));
     }
 
     @Test
