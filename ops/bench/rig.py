@@ -54,6 +54,16 @@ def nbd(uri: str) -> list[str]:
     return ["--ioengine=nbd", "--thread", f"--uri={uri}"]
 
 
+def use_certificates(tls: str, home: pathlib.Path) -> None:
+    """fio finds certificates only in ~/.pki/libnbd, and only if it does not run as root."""
+    (home / ".pki").mkdir()
+    (home / ".pki/libnbd").symlink_to(tls)
+    wrapper = home / "fio"
+    wrapper.write_text('#!/bin/sh\nHOME=${0%/*} PATH=${PATH#*:} exec unshare --map-user=1 fio "$@"')
+    wrapper.chmod(0o755)
+    os.environ["PATH"] = f"{home}:{os.environ['PATH']}"
+
+
 def fio(*options: str) -> dict[str, float]:
     """Runs fio. Counts cover reads and writes; latencies are for the more frequent of the two."""
     text = output_of("fio", "--name=load", *options, "--randrepeat=0",

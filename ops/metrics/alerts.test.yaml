@@ -479,6 +479,19 @@ tests:
     exp_samples:
     - {labels: '{alertname="AshlarProtectionMissing"}', value: 2}
 
+- name: an owner stays away
+  interval: 5m
+  input_series:
+  - {series: 'ashlar_cluster_problems{kind="owner-absent"}', values: '1x20'}
+  promql_expr_test:
+  - expr: 'count by (alertname) (ALERTS{alertname="AshlarOwnerAbsent", alertstate="firing"})'
+    eval_time: 55m
+    exp_samples: []
+  - expr: 'count by (alertname) (ALERTS{alertname="AshlarOwnerAbsent", alertstate="firing"})'
+    eval_time: 65m
+    exp_samples:
+    - {labels: '{alertname="AshlarOwnerAbsent"}', value: 1}
+
 - name: a certificate expires while the group has no leader, and is replaced
   interval: 1m
   input_series:

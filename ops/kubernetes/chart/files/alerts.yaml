@@ -480,6 +480,14 @@ groups:
       summary: "Recent backups, a copy of a recovery kit, or the locks of a bucket are missing ({{ $labels.kind }})"
       description: Data could not be restored if the cluster were lost.
       command: ashlar status
+  - alert: AshlarOwnerAbsent
+    expr: max(ashlar_cluster_problems{kind="owner-absent"}) > 0
+    for: 1h
+    labels: {severity: warning}
+    annotations:
+      summary: A volume is owned by a machine that is not connected
+      description: No other machine can use the volume until it is released.
+      command: ashlar status
   - alert: AshlarTokenExpiring
     expr: max(ashlar_cluster_problems{kind="token-expiring"}) > 0
     for: 15m

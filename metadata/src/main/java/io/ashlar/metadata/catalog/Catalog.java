@@ -7,21 +7,19 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.apply.Outcome;
-import io.ashlar.metadata.catalog.health.UnprotectedVolumes;
+import io.ashlar.metadata.catalog.health.VolumeScan;
 import io.ashlar.metadata.catalog.plan.Plan;
 import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.ClusterVersion;
-import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.table.MemoryTables;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
@@ -62,7 +60,7 @@ public final class Catalog implements MetadataClient {
 
     @Override
     public Answer submit(Command command) {
-        return switch (Planner.plan(tables, group(Optional.empty()).view(), command)) {
+        return switch (Planner.plan(tables, group(LeaderView.Scanned.NONE).view(), command)) {
             case Plan.Answered(Answer answer) -> answer;
             case Plan.Proposed(Event event) -> apply(event);
         };
@@ -104,18 +102,18 @@ public final class Catalog implements MetadataClient {
         if (query instanceof Query.ReportPaths paths) {
             return reachability.heard(paths);
         }
-        Optional<Problem> unprotected =
+        LeaderView.Scanned scanned =
                 query.equals(new Query.ShowStatus())
-                        ? new UnprotectedVolumes().poll(tables, clock.getAsLong(), 0)
-                        : Optional.empty();
-        return Reader.answer(tables, group(unprotected), query);
+                        ? new VolumeScan().poll(tables, clock.getAsLong(), 0)
+                        : LeaderView.Scanned.NONE;
+        return Reader.answer(tables, group(scanned), query);
     }
 
     private long nanos() {
         return clock.getAsLong() * 1_000_000;
     }
 
-    private GroupState group(Optional<Problem> unprotected) {
+    private GroupState group(LeaderView.Scanned scanned) {
         long nowMillis = clock.getAsLong();
         reachability.poll(tables, nowMillis * 1_000_000);
         Map<ServerId, ServerReport> reports = reachability.reports(tables);
@@ -124,7 +122,7 @@ public final class Catalog implements MetadataClient {
                         reachability.impairments(tables),
                         List.of(),
                         kubernetes.current(nowMillis * 1_000_000),
-                        unprotected);
+                        scanned);
         return new GroupState(
                 List.of(PEER),
                 "catalog",

@@ -8,6 +8,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.balance.BalanceStatus;
+import io.ashlar.metadata.catalog.health.AbsentOwners;
 import io.ashlar.metadata.catalog.health.BackupProblems;
 import io.ashlar.metadata.catalog.health.Health;
 import io.ashlar.metadata.catalog.health.HostHealth;
@@ -311,6 +312,9 @@ public final class Reader {
                                 problems.ofServersAndSchedules(users).stream(),
                                 found.health().problems(users).stream())
                         .toList(),
-                BackupProblems.reminders(tables, group.view()));
+                Stream.concat(
+                                BackupProblems.reminders(tables, group.view()).stream(),
+                                AbsentOwners.reminder(tables, group.view()).stream())
+                        .toList());
     }
 }

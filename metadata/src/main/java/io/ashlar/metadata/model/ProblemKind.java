@@ -57,6 +57,7 @@ public enum ProblemKind {
     NOT_REDUNDANT("not-redundant", Severity.ADVANCE_WARNING, Subject.NONE),
     TABLES_REBUILT("tables-rebuilt", Severity.NOTICE, Subject.NONE),
     DEVICE_FILLING("device-filling", Severity.ADVANCE_WARNING, Subject.DEVICE),
+    OWNER_ABSENT("owner-absent", Severity.REMINDER, Subject.NONE),
     HOST_PATHS("host-paths", Severity.DEGRADED, Subject.HOST),
     HOST_UNAUTHENTICATED("host-unauthenticated", Severity.AT_RISK, Subject.HOST),
     HOST_KEYS_UNREADABLE("host-keys-unreadable", Severity.DEGRADED, Subject.SERVER),

@@ -21,7 +21,7 @@ import io.ashlar.metadata.catalog.Repairs;
 import io.ashlar.metadata.catalog.Schedules;
 import io.ashlar.metadata.catalog.Sessions;
 import io.ashlar.metadata.catalog.balance.Balancer;
-import io.ashlar.metadata.catalog.health.UnprotectedVolumes;
+import io.ashlar.metadata.catalog.health.VolumeScan;
 import io.ashlar.metadata.catalog.periodic.CopyWatch;
 import io.ashlar.metadata.catalog.periodic.DeletedVolumeExpiry;
 import io.ashlar.metadata.catalog.periodic.MaintenanceExpiry;
@@ -124,7 +124,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             new DeletedVolumeExpiry(System.currentTimeMillis(), System.nanoTime());
     private final RequestExpiry requests = new RequestExpiry();
     private final UpgradeFinalizer finalizer = new UpgradeFinalizer();
-    private final UnprotectedVolumes unprotected = new UnprotectedVolumes();
+    private final VolumeScan volumes = new VolumeScan();
     private final VerificationSync verifications = new VerificationSync();
     private final Balancer balancer = new Balancer();
     private final Schedules schedules = new Schedules();
@@ -457,7 +457,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             slowDevices.restart();
             impairedHosts = Set.of();
             finalizer.restart();
-            unprotected.restart();
+            volumes.restart();
             agenda.restart();
             slowLeader.restart(System.nanoTime());
         }
@@ -601,7 +601,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                                 impairments(view),
                                 copies.stalled(),
                                 kubernetes.current(now),
-                                unprotected.poll(view, System.currentTimeMillis(), now)));
+                                volumes.poll(view, System.currentTimeMillis(), now)));
     }
 
     private Impairments impairments(TablesView view) {

@@ -34,7 +34,6 @@ import io.ashlar.metadata.model.VolumeRow;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,7 +63,7 @@ class CopyWatchTest extends CatalogFixture {
         watch.poll(tables, observed(reports), now);
         LeaderView.Findings found =
                 new LeaderView.Findings(
-                        Impairments.NONE, watch.stalled(), List.of(), Optional.empty());
+                        Impairments.NONE, watch.stalled(), List.of(), LeaderView.Scanned.NONE);
         return Reader.problems(tables, observed(reports).with(found)).stream()
                 .filter(problem -> problem.kind().equals(ProblemKind.COPY_STALLED.id()))
                 .map(Problem::message)

@@ -119,7 +119,10 @@ class FreezesTest extends CatalogFixture {
     void aMigrationWaitsForAFreeze() {
         accepted(step(plannedSnapshot("db", "s"), Consistency.FROZEN));
 
-        refused(ErrorCode.UNAVAILABLE, new Command.TakeVolume(db, new Opener("mail", BOOT, BOOT, "qemu", BOOT, "vm"), true));
+        refused(
+                ErrorCode.UNAVAILABLE,
+                new Command.TakeVolume(
+                        db, new Opener("mail", BOOT, BOOT, "qemu", BOOT, "vm"), true));
     }
 
     @Test

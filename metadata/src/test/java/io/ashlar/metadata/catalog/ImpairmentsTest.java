@@ -118,7 +118,7 @@ class ImpairmentsTest extends CatalogFixture {
                                 leader.impairments(tables),
                                 List.of(),
                                 List.of(),
-                                Optional.empty()));
+                                LeaderView.Scanned.NONE));
     }
 
     private Map<ServerId, Cause> blamed() {

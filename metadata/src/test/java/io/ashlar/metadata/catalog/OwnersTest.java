@@ -12,6 +12,8 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.AttachedClient;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -105,6 +107,32 @@ class OwnersTest extends CatalogFixture {
         accepted(take("mail", 2, 1, "qemu", "vm", true));
 
         assertEquals(List.of(), grants());
+    }
+
+    private List<String> absentOwners() {
+        return ((Answer.Status) catalog.ask(new Query.ShowStatus()))
+                .reminders().stream()
+                        .filter(problem -> problem.kind().equals(ProblemKind.OWNER_ABSENT.id()))
+                        .map(Problem::message)
+                        .toList();
+    }
+
+    @Test
+    void anOwnerThatIsNotConnectedIsAReminderUntilItReturnsOrIsReleased() {
+        accepted(byWeb(1, "nbd0"));
+        List.of(1, 2, 3).forEach(this::report);
+        assertEquals(List.of(), absentOwners());
+
+        now += 60_000;
+        assertEquals(
+                List.of(
+                        "volume 'db' is owned by nbd0 on machine 'web', since 1970-01-01T00:00Z, which is not connected: start that machine, or run 'ashlar release db'"),
+                absentOwners());
+        report(2, new AttachedClient(db, server(2), "nbd", "10.0.0.7", false));
+        assertEquals(List.of(), absentOwners());
+        report(2);
+        accepted(new Command.UnpublishVolume("db", "owner:web:nbd0", 1));
+        assertEquals(List.of(), absentOwners());
     }
 
     private void markShared() {

@@ -8,7 +8,7 @@ import io.ashlar.common.config.Period;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.health.BackupProblems;
-import io.ashlar.metadata.catalog.health.UnprotectedVolumes;
+import io.ashlar.metadata.catalog.health.VolumeScan;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
@@ -86,13 +86,13 @@ class UnprotectedVolumesTest extends CatalogFixture {
 
     @Test
     void theLeadersScanCountsTheVolumesOfAllPages() {
-        int volumes = 2 * UnprotectedVolumes.PAGE + 1;
+        int volumes = 2 * VolumeScan.PAGE + 1;
         for (int n = 0; n < volumes; n++) {
             addVolume("v" + n, 1 << 20, 1);
         }
         assertEquals(
                 "at least 256 volumes have no recent backup (v0, v1, v2, v3, v4, ...)", listed());
-        UnprotectedVolumes scan = new UnprotectedVolumes();
+        VolumeScan scan = new VolumeScan();
         assertEquals("513 volumes have no recent backup (v0, v1, v2, v3, v4, ...)", after(scan, 0));
         for (int n = 0; n < volumes - 1; n++) {
             backUp("v" + n);
@@ -103,8 +103,8 @@ class UnprotectedVolumesTest extends CatalogFixture {
     }
 
     /** Polls for three seconds, and returns what a status then lists. */
-    private String after(UnprotectedVolumes scan, int start) {
-        Optional<Problem> found = Optional.empty();
+    private String after(VolumeScan scan, int start) {
+        LeaderView.Scanned found = LeaderView.Scanned.NONE;
         for (int second = start; second < start + 3; second++) {
             found = scan.poll(tables, now, second * 1_000_000_000L);
         }

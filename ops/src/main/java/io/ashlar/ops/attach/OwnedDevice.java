@@ -53,7 +53,11 @@ public final class OwnedDevice {
 
     /** Describes a device that may not be attached yet. */
     public OwnedDevice(NbdCluster cluster, Options options) {
-        this(cluster, options, ClientMachine.opener("nbd" + options.device.index(), ""), options.volume);
+        this(
+                cluster,
+                options,
+                ClientMachine.opener("nbd" + options.device.index(), ""),
+                options.volume);
     }
 
     /** Describes a device as an earlier process has left it. */

@@ -38,7 +38,7 @@ final class Tunnel {
 
     private static final Logger LOG = LoggerFactory.getLogger(Tunnel.class);
 
-    private static final int BUFFER_BYTES = 96 << 10;
+    private static final int BUFFER_BYTES = 64 << 10;
     private static final Duration WATCH_INTERVAL = Duration.ofMillis(500);
 
     private static final Set<Tunnel> OPEN = ConcurrentHashMap.newKeySet();

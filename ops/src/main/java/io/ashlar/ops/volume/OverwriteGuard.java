@@ -36,8 +36,7 @@ record OverwriteGuard(ClusterAccess cluster, VolumeRow volume, Consumer<String> 
      */
     VolumeView prepare(RewriteContent content, boolean force) {
         requireUnused(force);
-        if (content.source().kind() != RewriteSource.Kind.REVERT
-                && mayHaveData()) {
+        if (content.source().kind() != RewriteSource.Kind.REVERT && mayHaveData()) {
             check(content);
         }
         return requireUnused(force); // the check may have taken hours

@@ -19,7 +19,7 @@ import io.ashlar.metadata.catalog.Reachability;
 import io.ashlar.metadata.catalog.Reader;
 import io.ashlar.metadata.catalog.Repairs;
 import io.ashlar.metadata.catalog.balance.Balancer;
-import io.ashlar.metadata.catalog.health.UnprotectedVolumes;
+import io.ashlar.metadata.catalog.health.VolumeScan;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.ClusterVersion;
@@ -301,7 +301,7 @@ public final class FakeSite implements MetadataClient {
                                                 .withSlowPeers(slowPeers),
                                         stalled,
                                         List.of(),
-                                        new UnprotectedVolumes().poll(catalog.tables(), now, 0))));
+                                        new VolumeScan().poll(catalog.tables(), now, 0))));
     }
 
     @Override

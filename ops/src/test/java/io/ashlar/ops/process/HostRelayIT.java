@@ -273,7 +273,16 @@ class HostRelayIT {
 
     /** Opens a volume with a program that has no file system to freeze. */
     private void hold(String relay, String volume) {
-        Program holder = start(List.of("stdbuf", "-o0", "qemu-io", "-f", "raw", "nbd+unix:///%s?socket=%s".formatted(volume, scratch.resolve(relay))));
+        Program holder =
+                start(
+                        List.of(
+                                "stdbuf",
+                                "-o0",
+                                "qemu-io",
+                                "-f",
+                                "raw",
+                                "nbd+unix:///%s?socket=%s"
+                                        .formatted(volume, scratch.resolve(relay))));
         holder.say("write -f -P 7 0 4k");
         holder.awaitMatch("the program writes", LIMIT, Pattern.compile("(wrote)"));
     }

@@ -131,8 +131,8 @@ final class OwnerRequests {
                         Set.of(ErrorCode.CONFLICT, ErrorCode.UNAVAILABLE),
                         () -> metadata.submit(command, Answer.Volume.class).view().volume());
         if (take.migration() && taken.publications().rows().isEmpty()) {
-admit(taken.id(), client, /* migration= */ true);
-}
+            admit(taken.id(), client, /* migration= */ true);
+        }
         return taken.publications().ownedBy(take.opener()::equals).stream()
                 .map(grant -> new PublishedName(take.export(), grant.number()).toString())
                 .toList();

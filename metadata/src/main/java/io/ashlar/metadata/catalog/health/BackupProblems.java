@@ -102,7 +102,7 @@ public final class BackupProblems {
                 tables.table(Schema.VERIFICATIONS).rows().stream()
                         .filter(row -> !row.lockWarning().isEmpty())
                         .map(BackupProblems::unlocked);
-        return Stream.of(leader.findings().unprotected().stream(), kits, locks)
+        return Stream.of(leader.findings().scanned().unprotected().stream(), kits, locks)
                 .flatMap(problems -> problems)
                 .toList();
     }

@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.rules;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.Problem;
@@ -49,15 +50,25 @@ public record LeaderView(
      * @param impairments the servers and metadata peers that work much worse than the others
      * @param stalled the copies that no longer advance
      * @param kubernetes the problems that the CSI driver has found
-     * @param unprotected the volumes without a recent backup, as of the last scan of all volumes
+     * @param scanned the result of the last scan of all volumes
      */
     public record Findings(
             Impairments impairments,
             List<StalledCopy> stalled,
             List<Problem> kubernetes,
-            Optional<Problem> unprotected) {
+            Scanned scanned) {
         public static final Findings NONE =
-                new Findings(Impairments.NONE, List.of(), List.of(), Optional.empty());
+                new Findings(Impairments.NONE, List.of(), List.of(), Scanned.NONE);
+    }
+
+    /**
+     * What only a scan of all volumes can find.
+     *
+     * @param unprotected the volumes without a recent backup
+     * @param owned the volumes that have an owner
+     */
+    public record Scanned(Optional<Problem> unprotected, List<VolumeId> owned) {
+        public static final Scanned NONE = new Scanned(Optional.empty(), List.of());
     }
 
     /** The view of a newly elected leader. */

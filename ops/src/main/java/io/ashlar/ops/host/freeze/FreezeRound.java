@@ -58,11 +58,16 @@ final class FreezeRound {
         Set<List<String>> hooks = Set.copyOf(hookOf.values());
         freeze(hooks);
         Map<FreezeRequest, Set<List<String>>> targetsOf = new HashMap<>();
-        requests.forEach(request -> attempt(() -> targetsOf.put(request, request.volume().targets())));
-        Set<List<String>> users = targetsOf.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
+        requests.forEach(
+                request -> attempt(() -> targetsOf.put(request, request.volume().targets())));
+        Set<List<String>> users =
+                targetsOf.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
         freeze(users);
         Function<FreezeRequest, Consistency> reached =
-                request -> reached(hookOf.containsKey(request), targetsOf.getOrDefault(request, Set.of()));
+                request ->
+                        reached(
+                                hookOf.containsKey(request),
+                                targetsOf.getOrDefault(request, Set.of()));
         Map<FreezeRequest, String> late = new ConcurrentHashMap<>();
         boolean proceeds = failure.isEmpty();
         if (proceeds) {
@@ -83,12 +88,17 @@ final class FreezeRound {
         });
     }
 
-    /** A hook alone suffices for a volume without file systems, but not for a guest without an agent. */
+    /**
+     * A hook alone suffices for a volume without file systems, but not for a guest without an
+     * agent.
+     */
     private Consistency reached(boolean hasHook, Set<List<String>> targets) {
         if (!frozen.keySet().containsAll(targets)) {
             return Consistency.CRASH;
         }
-        return hasHook ? Consistency.APPLICATION : targets.isEmpty() ? Consistency.CRASH : Consistency.FILE_SYSTEM;
+        return hasHook
+                ? Consistency.APPLICATION
+                : targets.isEmpty() ? Consistency.CRASH : Consistency.FILE_SYSTEM;
     }
 
     private void freeze(Set<List<String>> targets) {

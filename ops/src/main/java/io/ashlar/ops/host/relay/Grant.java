@@ -43,7 +43,9 @@ final class Grant {
     /** A guest that boots after a power cut waits for the cluster. */
     private static final Duration BOOT_TIMEOUT = ChronoUnit.FOREVER.getDuration();
 
-    /** A running guest stands still while a disk is added to it. One that reconnects tries again. */
+    /**
+     * A running guest stands still while a disk is added to it. One that reconnects tries again.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** A guest opens each of its disks within this time of its start, or of the disk before. */
@@ -54,7 +56,7 @@ final class Grant {
     private volatile State state;
     private Optional<Route> route;
 
-        private volatile long startingUntil = System.nanoTime();
+    private volatile long startingUntil = System.nanoTime();
 
     /** Guarded by {@link Grants}, as is {@link #lost}. */
     int connections;
@@ -96,16 +98,22 @@ final class Grant {
      *
      * @param starting whether the process has only just begun to open its disks
      */
-    synchronized Route.Choice choose(boolean migration, boolean starting, BooleanSupplier connected) {
+    synchronized Route.Choice choose(
+            boolean migration, boolean starting, BooleanSupplier connected) {
         boolean isGuest = !state.opener.guest().isEmpty();
         boolean boots = isGuest && starting && state.volumeId.isEmpty();
         if (route.isEmpty()) {
             String export = take(migration, boots ? BOOT_TIMEOUT : TIMEOUT, connected);
             save(state.with(export, Optional.empty()));
-            route = Optional.of(isOwner() ? Route.forNewClient(freezer.cluster(), export) : Route.to(freezer.cluster(), export));
+            route =
+                    Optional.of(
+                            isOwner()
+                                    ? Route.forNewClient(freezer.cluster(), export)
+                                    : Route.to(freezer.cluster(), export));
         }
         // Without a grant, the name may be misspelt.
-        Duration timeout = boots && isOwner() ? BOOT_TIMEOUT : isGuest ? TIMEOUT : Route.FAILOVER_TIMEOUT;
+        Duration timeout =
+                boots && isOwner() ? BOOT_TIMEOUT : isGuest ? TIMEOUT : Route.FAILOVER_TIMEOUT;
         Route.Choice choice = route.get().choose(timeout, connected);
         if (state.volumeId.isEmpty()) {
             save(state.with(choice.export().name(), choice.export().volumeId()));

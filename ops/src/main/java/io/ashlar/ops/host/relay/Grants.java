@@ -70,7 +70,10 @@ final class Grants {
     /** Whether a process has just started, or has waited for its disks ever since. */
     synchronized boolean isStarting(LocalProcess process) {
         return process.age().compareTo(Grant.START_TIME) < 0
-                || held.entrySet().stream().anyMatch(entry -> entry.getKey().process.equals(process) && entry.getValue().isOfStartingGuest());
+                || held.entrySet().stream()
+                        .anyMatch(entry ->
+                                entry.getKey().process.equals(process)
+                                        && entry.getValue().isOfStartingGuest());
     }
 
     /** Records that a connection has opened the volume, perhaps in place of one that had failed. */
@@ -103,8 +106,8 @@ final class Grants {
                         grant.state().volume(),
                         e.getMessage());
                 if (e.code() == ErrorCode.IN_USE) { // this machine may no longer use the volume
-grant.forget();
-ended.remove(grant);
+                    grant.forget();
+                    ended.remove(grant);
                 }
             }
         }

@@ -1,10 +1,10 @@
 package io.ashlar.ops.host.relay;
 
-import io.ashlar.common.id.PublishedName;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.PrivateFiles;
 import io.ashlar.common.id.ObjectNames;
+import io.ashlar.common.id.PublishedName;
 import io.ashlar.dataplane.nbd.AccessRules;
 import io.ashlar.dataplane.nbd.protocol.OptionCode;
 import io.ashlar.ops.attach.NbdCluster;
@@ -129,7 +129,7 @@ public final class HostRelay implements AutoCloseable {
     private final class Connection implements Relay.Client {
         private final UnixListener.Peer peer;
         private Optional<Grant> grant = Optional.empty();
-private boolean open;
+        private boolean open;
 
         Connection(UnixListener.Peer peer) {
             this.peer = peer;
@@ -143,9 +143,9 @@ private boolean open;
                         ErrorCode.NOT_FOUND,
                         "the export must be the name of a volume or a snapshot");
             }
-if (PublishedName.of(export).isPresent()) { // it may be another owner's grant
-requireRoot("open a publication through the relay");
-}
+            if (PublishedName.of(export).isPresent()) { // it may be another owner's grant
+                requireRoot("open a publication through the relay");
+            }
             LocalProcess process =
                     LocalProcess.of(peer.pid())
                             .orElseThrow(() ->

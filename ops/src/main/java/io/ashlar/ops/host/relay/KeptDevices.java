@@ -1,13 +1,13 @@
 package io.ashlar.ops.host.relay;
 
-import io.ashlar.ops.attach.NbdCluster;
-import io.ashlar.common.id.Opener;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.Opener;
 import io.ashlar.common.time.Polling;
 import io.ashlar.dataplane.nbd.protocol.OptionCode;
 import io.ashlar.ops.attach.Attachment;
 import io.ashlar.ops.attach.DeviceMonitor;
+import io.ashlar.ops.attach.NbdCluster;
 import io.ashlar.ops.attach.NbdDevice;
 import io.ashlar.ops.attach.OwnedDevice;
 import io.ashlar.ops.attach.Relay;
@@ -62,7 +62,14 @@ public final class KeptDevices {
         this.files = files(directory);
         this.freezers = freezers;
         for (State state : files.read()) {
-            keep(state, new OwnedDevice(cluster(state.request), state.request.options, state.opener, state.export), Optional.empty());
+            keep(
+                    state,
+                    new OwnedDevice(
+                            cluster(state.request),
+                            state.request.options,
+                            state.opener,
+                            state.export),
+                    Optional.empty());
         }
     }
 
@@ -84,10 +91,10 @@ public final class KeptDevices {
     }
 
     private NbdCluster cluster(Request request) {
-return freezers.apply(request.cluster).cluster();
-}
+        return freezers.apply(request.cluster).cluster();
+    }
 
-private Object lock(NbdDevice device) {
+    private Object lock(NbdDevice device) {
         return locks.computeIfAbsent(device, _ -> new Object());
     }
 
@@ -104,7 +111,8 @@ private Object lock(NbdDevice device) {
                 boolean _ = release(device, options);
                 throw e;
             }
-            State state = new State(request, device.opener(), device.export(), attachment.volumeId());
+            State state =
+                    new State(request, device.opener(), device.export(), attachment.volumeId());
             AttachReport report = AttachReport.of(options, attachment);
             keep(state, device, Optional.of(attachment));
             files.write(name(options.device()), state);

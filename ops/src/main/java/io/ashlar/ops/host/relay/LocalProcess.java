@@ -1,6 +1,5 @@
 package io.ashlar.ops.host.relay;
 
-import java.time.Duration;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.Opener;
 import io.ashlar.ops.attach.ClientMachine;
@@ -8,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -58,7 +58,8 @@ record LocalProcess(UUID boot, int pid, long startTicks) {
 
     Duration age() {
         try {
-            double uptime = Double.parseDouble(Files.readString(Path.of("/proc/uptime")).split(" ", 2)[0]);
+            double uptime =
+                    Double.parseDouble(Files.readString(Path.of("/proc/uptime")).split(" ", 2)[0]);
             return Duration.ofSeconds((long) uptime - startTicks / TICKS_PER_SECOND);
         } catch (IOException e) {
             throw StorageException.io("cannot read /proc/uptime", e);

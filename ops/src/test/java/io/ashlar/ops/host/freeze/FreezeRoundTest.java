@@ -107,7 +107,8 @@ class FreezeRoundTest {
     void aGuestWithoutAnAgentIsCrashConsistentDespiteItsHook() throws IOException {
         program("db", "");
 
-        assertEquals(List.of("domfsfreeze", "CRASH"),
+        assertEquals(
+                List.of("domfsfreeze", "CRASH"),
                 run("echo QEMU guest agent is not configured; exit 1"));
     }
 
@@ -130,13 +131,14 @@ class FreezeRoundTest {
     void aGuestIsThawedAfterASignalAndAfterAPause() throws IOException {
         assertEquals(
                 List.of("domfsfreeze", "domfsthaw", "domstate", "domfsthaw", "CRASH interrupted"),
-                run("""
-                    case $3 in
-                      domfsfreeze) echo interrupted; exit 143 ;;
-                      domstate) echo paused; touch resumed ;;
-                      domfsthaw) [ -e resumed ] || { echo domain is not running; exit 1; } ;;
-                    esac
-                    """));
+                run(
+                        """
+                        case $3 in
+                          domfsfreeze) echo interrupted; exit 143 ;;
+                          domstate) echo paused; touch resumed ;;
+                          domfsthaw) [ -e resumed ] || { echo domain is not running; exit 1; } ;;
+                        esac
+                        """));
     }
 
     @Test

@@ -62,6 +62,9 @@ class ClusterRemediesTest extends Remedies {
                             ProblemKind.LOCKS_NOT_EXTENDED.id(),
                             "ops/runner/VerificationsTest#locksThatABackupCannotExtendAreAReminderUntilOneCan"),
                     Map.entry(
+                            ProblemKind.OWNER_ABSENT.id(),
+                            "metadata/catalog/OwnersTest#anOwnerThatIsNotConnectedIsAReminderUntilItReturnsOrIsReleased"),
+                    Map.entry(
                             ProblemKind.CERTIFICATE_EXPIRING.id(),
                             "ops/cli/WarningsCliTest#aSharedAuthorityIsOneProblemUntilEachDaemonHasReloaded"),
                     Map.entry(

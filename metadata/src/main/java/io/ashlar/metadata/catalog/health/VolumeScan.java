@@ -1,6 +1,7 @@
 package io.ashlar.metadata.catalog.health;
 
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.model.DrillVolume;
@@ -18,10 +19,10 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /**
- * Finds the volumes that need a backup, and have no recent one. The leader reads a page of the
- * volumes each second, so that a status reads none. Not thread-safe.
+ * Finds the volumes that need a backup and have no recent one, and those that have an owner. The
+ * leader reads a page of the volumes each second, so that a status reads none. Not thread-safe.
  */
-public final class UnprotectedVolumes {
+public final class VolumeScan {
     public static final int PAGE = 256;
 
     private static final Duration RECENT = Duration.ofDays(7);
@@ -30,13 +31,14 @@ public final class UnprotectedVolumes {
     private static final int MAX_NAMED = 5;
 
     private Scan scan = new Scan();
-    private Optional<Problem> found = Optional.empty();
+    private LeaderView.Scanned found = LeaderView.Scanned.NONE;
     private boolean hasScanned;
     private OptionalLong nextNanos = OptionalLong.empty();
 
     /** One scan of the volumes table. */
     private static final class Scan {
         private final List<VolumeRow> oldest = new ArrayList<>();
+        private final List<VolumeId> owned = new ArrayList<>();
         private int count;
 
         private VolumeId next = new VolumeId(1);
@@ -53,13 +55,20 @@ public final class UnprotectedVolumes {
                         oldest.add(volume);
                     }
                 }
+                if (!volume.publications().ownedBy(_ -> true).isEmpty()) {
+                    owned.add(volume.id());
+                }
                 next = new VolumeId(volume.id().value() + 1);
             }
 
             return page.size() == PAGE;
         }
 
-        Optional<Problem> problem(String quantifier) {
+        LeaderView.Scanned result(String quantifier) {
+            return new LeaderView.Scanned(problem(quantifier), List.copyOf(owned));
+        }
+
+        private Optional<Problem> problem(String quantifier) {
             if (count == 0) {
                 return Optional.empty();
             }
@@ -81,17 +90,15 @@ public final class UnprotectedVolumes {
         }
     }
 
-    /**
-     * Reads the next page if it is due, and returns one problem for the volumes of the last scan.
-     */
-    public Optional<Problem> poll(TablesView tables, long nowMillis, long nowNanos) {
+    /** Reads the next page if it is due, and returns the result of the last scan. */
+    public LeaderView.Scanned poll(TablesView tables, long nowMillis, long nowNanos) {
         if (nowNanos - nextNanos.orElse(nowNanos) >= 0) {
             if (!scan.readPage(tables, nowMillis)) {
-                found = scan.problem("");
+                found = scan.result("");
                 hasScanned = true;
                 scan = new Scan();
             } else if (!hasScanned) {
-                found = scan.problem("at least ");
+                found = scan.result("at least ");
             }
             nextNanos = OptionalLong.of(nowNanos + PAGE_INTERVAL.toNanos());
         }
@@ -102,7 +109,7 @@ public final class UnprotectedVolumes {
     public void restart() {
         scan = new Scan();
         hasScanned = false;
-        found = Optional.empty();
+        found = LeaderView.Scanned.NONE;
         nextNanos = OptionalLong.empty();
     }
 
