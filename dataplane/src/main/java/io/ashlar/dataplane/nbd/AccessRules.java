@@ -3,6 +3,7 @@ package io.ashlar.dataplane.nbd;
 import io.ashlar.common.id.PublishedName;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.dataplane.nbd.protocol.Access;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -26,6 +27,11 @@ public interface AccessRules {
                 .map(SnapshotName::volume)
                 .or(() -> PublishedName.of(export).map(PublishedName::volume))
                 .orElse(export);
+    }
+
+    /** Returns how a client is listed: by its address, or as {@code local} on a Unix socket. */
+    static String host(SocketAddress client) {
+        return client instanceof InetSocketAddress remote ? remote.getHostString() : "local";
     }
 
     /** Returns the access of {@code client} to the named volume, which need not exist. */

@@ -2,8 +2,6 @@ package io.ashlar.metadata.model;
 
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 
 /**
  * A client that has a volume attached through a server, with any number of connections.
@@ -17,14 +15,6 @@ public record AttachedClient(
 
     /** The most clients that a server reports. */
     public static final int MAX_PER_SERVER = 8192;
-
-    /** Returns an NBD client with this remote address. */
-    public static AttachedClient ofNbd(
-            VolumeId volume, ServerId server, SocketAddress address, boolean readOnly) {
-        String host =
-                address instanceof InetSocketAddress remote ? remote.getHostString() : "local";
-        return new AttachedClient(volume, server, "nbd", host, readOnly);
-    }
 
     /** Whether it runs on its server's machine, and so has no address that others would see. */
     public boolean isLocal() {

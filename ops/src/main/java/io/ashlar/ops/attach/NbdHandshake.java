@@ -200,12 +200,13 @@ record NbdHandshake(Transport wire) {
     boolean forward(int option, String export, ByteBuffer afterName, Consumer<byte[]> replies) {
         ByteArrayOutputStream data = new ByteArrayOutputStream();
         text(data, export);
-        data.write(afterName.array(), afterName.position(), afterName.remaining());
+        data.writeBytes(remaining(afterName));
         sendOption(option, data.toByteArray());
         Reply reply;
         do {
             reply = reply(option);
-            replies.accept(new OptionReply(option).with(reply.kind, reply.payload.array()).bytes());
+            replies.accept(
+                    new OptionReply(option).with(reply.kind, remaining(reply.payload)).bytes());
         } while (reply.kind > OptionReply.ACK);
         return reply.kind == OptionReply.ACK;
     }
@@ -289,6 +290,12 @@ record NbdHandshake(Transport wire) {
             reply = reply(OptionCode.SET_META_CONTEXT);
         }
         return reply;
+    }
+
+    private static byte[] remaining(ByteBuffer buffer) {
+        byte[] bytes = new byte[buffer.remaining()];
+        buffer.get(bytes);
+        return bytes;
     }
 
     private static void number(ByteArrayOutputStream out, int value) {

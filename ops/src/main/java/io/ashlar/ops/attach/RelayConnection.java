@@ -181,7 +181,7 @@ final class RelayConnection {
         if (length < 0 || length > data.remaining()) {
             return refuse(option, OptionReply.ERR_INVALID, "the option is malformed");
         }
-        String name = new String(data.array(), Integer.BYTES, length, StandardCharsets.UTF_8);
+        String name = StandardCharsets.UTF_8.decode(data.slice(Integer.BYTES, length)).toString();
         Route.Choice choice =
                 upstream.filter(server -> server.name.equals(name))
                         .map(Upstream::choice)

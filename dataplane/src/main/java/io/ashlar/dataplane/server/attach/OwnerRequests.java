@@ -103,7 +103,12 @@ final class OwnerRequests {
     private void admit(VolumeId volume, SocketAddress client, boolean migration) {
         Query query =
                 new Query.AdmitClient(
-                        AttachedClient.ofNbd(volume, self, client, /* readOnly= */ false),
+                        new AttachedClient(
+                                volume,
+                                self,
+                                "nbd",
+                                AccessRules.host(client),
+                                /* readOnly= */ false),
                         migration);
         var _ =
                 awaitOtherClients(

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.server.control;
 
 import io.ashlar.common.id.NodeNqn;
+import io.ashlar.dataplane.nbd.AccessRules;
 import io.ashlar.dataplane.nbd.NbdServer;
 import io.ashlar.dataplane.nvme.ConnectedHost;
 import io.ashlar.metadata.api.MetadataClient;
@@ -52,13 +53,7 @@ public final class ClientReports {
     public void poll(long now) {
         Set<AttachedClient> clients =
                 Stream.concat(
-                                nbd.get().stream()
-                                        .map(one ->
-                                                AttachedClient.ofNbd(
-                                                        one.volume(),
-                                                        self.server(),
-                                                        one.address(),
-                                                        one.readOnly())),
+                                nbd.get().stream().map(one -> client(one)),
                                 nvme.get().stream()
                                         .filter(host -> host.subsystem().snapshot().isEmpty())
                                         .map(this::client))
@@ -75,6 +70,15 @@ public final class ClientReports {
             sent = Optional.of(clients);
             sentAt = now;
         }
+    }
+
+    private AttachedClient client(NbdServer.Attachment one) {
+        return new AttachedClient(
+                one.volume(),
+                self.server(),
+                "nbd",
+                AccessRules.host(one.address()),
+                one.readOnly());
     }
 
     private AttachedClient client(ConnectedHost host) {

@@ -1,7 +1,9 @@
 package io.ashlar.dataplane.nbd.protocol;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.Consistency;
 import io.ashlar.common.id.Opener;
+import io.ashlar.common.id.SnapshotId;
 import io.ashlar.dataplane.fuzz.Coverage;
 import io.ashlar.dataplane.fuzz.FuzzTarget;
 import io.ashlar.dataplane.volume.ExportInfo;
@@ -49,12 +51,24 @@ public final class HandshakeFuzz implements FuzzTarget {
                         Dialogue.optionBytes(OptionCode.SET_META_CONTEXT, contexts),
                         Dialogue.optionBytes(OptionCode.GO, Dialogue.export("vol"))),
                 talk(0, flags, owner(OptionCode.TAKE, "vol"), owner(OptionCode.RELEASE, "vol:1")),
+                talk(
+                        0,
+                        flags,
+                        owner(new OwnerRequest.AwaitFreezes(new UUID(1, 2))),
+                        owner(
+                                new OwnerRequest.ReportFreeze(
+                                        "vol:1", new SnapshotId(3), Consistency.FROZEN, ""))),
                 talk(4, flags, Dialogue.optionBytes(OptionCode.GO, Dialogue.export("secret"))),
                 talk(8, flags, Dialogue.optionBytes(OptionCode.INFO, Dialogue.export("ro"))));
     }
 
     private static byte[] option(int code) {
         return Dialogue.optionBytes(code, new byte[0]);
+    }
+
+    private static byte[] owner(OwnerRequest request) {
+        OwnerOption option = OwnerOption.of(request);
+        return Dialogue.optionBytes(option.code(), option.data());
     }
 
     private static byte[] owner(int code, String export) {
@@ -229,7 +243,10 @@ public final class HandshakeFuzz implements FuzzTarget {
 
         private void rules(int code, int kind) {
             boolean tlsFirst = mode == TlsMode.REQUIRED && !encrypted;
-            boolean early = code == OptionCode.STARTTLS || code == OptionCode.ABORT;
+            boolean early =
+                    code == OptionCode.STARTTLS
+                            || code == OptionCode.CLUSTER_STARTTLS
+                            || code == OptionCode.ABORT;
             // Where TLS is optional, individual volumes may require a client certificate.
             boolean chooses = code == OptionCode.INFO || code == OptionCode.GO;
             boolean mayDemand = tlsFirst || (chooses && mode == TlsMode.OPTIONAL && !encrypted);
@@ -238,7 +255,7 @@ public final class HandshakeFuzz implements FuzzTarget {
                 require(over || kind == OptionReply.ERR_TLS_REQD, "TLS not demanded");
             } else if (code == OptionCode.ABORT && kind != 0) {
                 require(kind == OptionReply.ACK && over, "an abort that is not acknowledged");
-            } else if (code == OptionCode.TAKE || code == OptionCode.RELEASE) {
+            } else if (code >= OptionCode.NEW_CLIENT && code <= OptionCode.REPORT_FREEZE) {
                 require(kind != OptionReply.ERR_UNSUP, "a known option is unknown");
             } else if (code < 1 || code > OptionCode.EXTENDED_HEADERS || code == 4) {
                 require(over || kind == OptionReply.ERR_UNSUP, "an unknown option is known");
