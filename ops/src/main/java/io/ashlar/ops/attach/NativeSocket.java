@@ -2,7 +2,8 @@ package io.ashlar.ops.attach;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import java.lang.foreign.Arena;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -10,8 +11,8 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * A socket whose file descriptor can be handed to the kernel. A TCP connection has TCP_NODELAY, and
@@ -47,7 +48,7 @@ final class NativeSocket implements Transport {
 
     private final int descriptor;
     private Duration timeout = Duration.ZERO;
-    private Optional<Arena> buffers = Optional.empty();
+    private final List<ByteBuf> buffers = new ArrayList<>();
 
     NativeSocket(int descriptor) {
         this.descriptor = descriptor;
@@ -157,9 +158,8 @@ final class NativeSocket implements Transport {
 
     @Override
     public ByteBuffer allocate(int bytes) {
-        Arena arena = buffers.orElseGet(Arena::ofShared);
-        buffers = Optional.of(arena);
-        return arena.allocate(bytes).asByteBuffer();
+        buffers.add(Unpooled.directBuffer(bytes, bytes));
+        return buffers.getLast().nioBuffer(0, bytes);
     }
 
     @Override
@@ -227,6 +227,7 @@ final class NativeSocket implements Transport {
         if (descriptor >= 0) {
             Libc.close(descriptor);
         }
-        buffers.ifPresent(Arena::close);
+        buffers.forEach(ByteBuf::release);
+        buffers.clear();
     }
 }

@@ -7,6 +7,7 @@ import io.ashlar.ops.host.freeze.Freezer;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -96,7 +97,7 @@ final class Grants {
      */
     void sweep() {
         collectEnded();
-        for (Grant grant : ended) {
+        for (Grant grant : List.copyOf(ended)) {
             try {
                 grant.release();
                 ended.remove(grant);
