@@ -101,6 +101,7 @@ class HostsTest(unittest.TestCase):
             *_capture = sub { print "@_; "; (0, $ARGV[0]) };
             *_controllers = *Ashlar::Proxmox::Reachability::unreachable = sub { () };
             package Ashlar::Proxmox::Disk;
+            *_exclude_others = sub { };
             *_request = sub { my (undef, undef, undef, %with) = @_; print "to $with{body}{node}; ";
                 +{ nvme => { subsystem => 'nqn.s', device => '/dev/disk/by-id/a',
                              addresses => ['[::1]:1'] } } };
@@ -109,6 +110,25 @@ class HostsTest(unittest.TestCase):
         self.assertIn("to nqn.key; 30 ashlar-nvme connect nqn.s ::1 1; ",
                       perl("Disk", code, "nqn.key"))
         self.assertRegex(perl("Disk", code, "no key"), "^10 ashlar-nvme nqn; Ashlar: .*: no key")
+
+    def test_a_second_node_gets_a_disk_only_for_a_migration_or_from_high_availability(self) -> None:
+        def claim(config: str, node: str = "here", managed: str = "") -> str:
+            return perl("Guests", """
+                package Ashlar::Proxmox::Guests;
+                *_files = sub { "/etc/pve/nodes/$ARGV[1]/qemu-server/7.conf" };
+                *read_text = sub { $_[0] =~ /resources/ ? $ARGV[2] : $ARGV[0] };
+                *hostname = sub { 'here.example' };
+                print claim('s', 'vm-7-disk-1')""", config, node, managed)
+
+        disk = "scsi0: s:base-1-disk-0/vm-7-disk-1,size=8G\n"
+        self.assertEqual("refuse", claim(disk))
+        self.assertEqual("join", claim(disk + "lock: migrate\n", "there"))
+        self.assertEqual("join", claim("lock: migrate\nmp0: mp=/a,volume=s:vm-7-disk-1\n"))
+        self.assertEqual("refuse", claim(disk + "[old]\nlock: migrate\n"))
+        self.assertEqual("refuse", claim("scsi0: s:vm-7-disk-10\nlock: migrate\n"))
+        self.assertEqual("take", claim(disk, managed="vm: 7\n\tstate started\n"))
+        self.assertEqual("refuse", claim(disk, managed="vm: 70\n"))
+        self.assertEqual("refuse", claim(disk, "there", "vm: 7\n"))
 
     def test_a_disk_is_flushed_before_it_is_detached(self) -> None:
         printed = perl("Disk", """

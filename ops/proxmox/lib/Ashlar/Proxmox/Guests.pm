@@ -11,11 +11,13 @@ use Ashlar::Proxmox::Files qw(read_text);
 
 my $DIRECTORY = '/etc/pve';
 
+sub _files { return glob "$DIRECTORY/nodes/*/{qemu-server,lxc}/*.conf" }
+
 # Returns the guests that have a disk, each with its node, its id and its present configuration.
 sub _users {
     my ($storeid, $name) = @_;
     my @users;
-    for my $file (glob "$DIRECTORY/nodes/*/{qemu-server,lxc}/*.conf") {
+    for my $file (_files()) {
         my ($node, $id) = $file =~ m{/nodes/([^/]+)/[^/]+/(\d+)[.]conf\z}a or next;
         my $config = read_text($file) =~ s/^\[.*//msr;    # without its snapshots
         push @users, { node => $node, id => $id, config => $config }

@@ -25,7 +25,7 @@ class GrowthTest {
             List.of(
                     "device (drain|undrain|set-class)|server maintenance .*|cluster .*",
                     "backup (claims|restore-all)|replication add|rewrite abandon",
-                    "attach|detach|release|mount|unmount|bench|api|csi(-failover|-share)?|runner|console|top|doctor",
+                    "attach|detach|release|relay|mount|unmount|bench|api|csi(-failover|-share)?|runner|console|top|doctor",
                     "support-bundle|backup serve");
 
     /** The commands that need a damaged cluster or an encrypted volume. */

@@ -45,7 +45,7 @@ class TokenClientTest {
             ListReplanned ListRewrites ListTokens ListUnusedLeases NextDrill
             ReadStore ReportPaths ReportSizes RunnerHeartbeat SelectNeededMirrors ShowSpace
             ListHostKeys ListReceivers ReportClients ShowAvoided ListSources NodeHeartbeat ShowNode
-            ReportProblems ListStores
+            ReportProblems ListStores AdmitClient ListFreezes
             """;
 
     private final MemoryCluster cluster = MemoryCluster.takingSnapshots();

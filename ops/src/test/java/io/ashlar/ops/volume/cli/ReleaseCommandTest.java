@@ -31,7 +31,7 @@ class ReleaseCommandTest extends CommandRunner {
     @Test
     void fencesAnOwnerOnlyWithConsentAndCanBeRepeated() {
         take(1);
-        succeeds("volume show data", "owner:web:nbd0", "OWNER SINCE");
+        succeeds("volume show data", "owned by", "web      nbd0", "2026-12-23T13:10:00Z");
 
         fails("in use by nbd0 on machine 'web'", "release data");
         assertEquals(1, publications());
