@@ -21,7 +21,7 @@ sub _users {
         my ($node, $id) = $file =~ m{/nodes/([^/]+)/[^/]+/(\d+)[.]conf\z}a or next;
         my $config = read_text($file) =~ s/^\[.*//msr;    # without its snapshots
         push @users, { node => $node, id => $id, config => $config }
-            if $config =~ m{^\w+: (?:\S*[\s=,])? \Q$storeid\E: (?:[^\s,/]+/)? \Q$name\E (?:,|$)}mx;
+            if $config =~ m{^\w+: \h* (?:\S*[=,])? \Q$storeid\E: (?:[^\s,/]+/)? \Q$name\E (?:,|$)}mx;
     }
     return @users;
 }
