@@ -166,7 +166,7 @@ final class OwnerRequests {
                         freezes().stream()
                                 .filter(one -> one.boot().equals(boot))
                                 .map(one ->
-                                        "%s %d %d %d"
+                                        "%s %s %s %s"
                                                 .formatted(
                                                         one.export(),
                                                         one.volume().value(),

@@ -53,7 +53,7 @@ public final class AbsentOwners {
                                                                 .orElseThrow()
                                                                 .description(),
                                                         held.size() > 1
-                                                                ? " (nor are the owners of %d more)"
+                                                                ? " (nor are the owners of %s more)"
                                                                         .formatted(held.size() - 1)
                                                                 : ""))
                                 .withDetail(first.id().toString()));

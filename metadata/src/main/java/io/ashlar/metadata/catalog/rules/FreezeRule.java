@@ -61,7 +61,7 @@ public final class FreezeRule {
                 asked(tables.volumes().require(row.volume()))
                         .flatMap(Publication::owner)
                         .map(owner ->
-                                "machine '%s' has not frozen the volume within %d s"
+                                "machine '%s' has not frozen the volume within %s s"
                                         .formatted(owner.opener().host(), TIMEOUT.toSeconds()));
         return failure.isPresent() && waited.compareTo(TIMEOUT) < 0
                 ? Optional.empty()
