@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 import parts
 from attach_unit import INSTALL, UNIT, check_kernel_log, disk_with_package
 from attached import scenario
-from cluster import Failed, run
+from cluster import Failed, run, until
 from stage import PAGE, Stage
 from systemd_host import LOOPBACK_GATEWAY, Machine, booted, page_blocks
 
@@ -190,7 +190,8 @@ def snapshot(stage: Stage, name: str) -> tuple[str, bool]:
 
 def expect_snapshot(stage: Stage, name: str, *wanted: object) -> None:
     if (found := snapshot(stage, name)) != wanted:
-        raise Failed(f"the snapshot '{name}' is {found}, and not {wanted}")
+        events = [line for line in ashlar(stage, "events").splitlines() if f"db@{name}" in line]
+        raise Failed(f"the snapshot '{name}' is {found}, and not {wanted}: {events}")
 
 
 @scenario("--secure", slow=True)
@@ -221,6 +222,10 @@ def host_freeze(stage: Stage) -> None:
            f" && systemctl kill --signal KILL {RELAY} && await_writes")
         stage.cluster.start_all()
         stage.say("without the metadata group and the relay, the file system thaws by itself")
+        # A volume has one freeze at a time, and the interrupted snapshot comes first.
+        until("the interrupted snapshot is taken",
+              lambda: "planned" not in ashlar(stage, "snapshot", "list", "db"), LIMIT, 1)
+        do("await_writes")
         expect_snapshot(stage, "again", "application", False)
         do("systemctl stop writer && sync && dmesg -C")
         stage.say(f"all {do('verify_files')} synced files are right")

@@ -80,7 +80,8 @@ def proxmox_hosts(stage: Stage) -> None:
         other.refused("is active on the node", "activate_volumes", [disk])
         node.write(disk, "A")
         expect("after two refusals", api.inventory()[0], "vm-100-disk-0*")
-        other.host.do("mkdir /debian/etc/pve/ha && echo 'vm: 100' >/debian/etc/pve/ha/resources.cfg")
+        other.host.do("mkdir /debian/etc/pve/ha"
+                      " && echo 'vm: 100' >/debian/etc/pve/ha/resources.cfg")
         other.expect_content(disk, "A")
         expect("after a takeover", api.inventory()[0], "vm-100-disk-0*")
         stage.say("a second host is refused, unless high availability has moved the guest")
