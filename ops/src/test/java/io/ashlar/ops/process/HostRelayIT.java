@@ -180,7 +180,7 @@ class HostRelayIT {
         cluster.resume("server-1");
         cluster.kill("server-2");
         guest.write();
-        cluster.restore();
+        cluster.startStopped();
         relay.kill();
         relay = relay("a1");
         guest.write();
@@ -190,7 +190,7 @@ class HostRelayIT {
         relay.end(LIMIT);
         relay = relay("a1");
         guest.write();
-        cluster.restore();
+        cluster.startStopped();
         assertEquals(List.of("vm1:1"), grants("vm1"));
 
         cluster.ashlar("release", "vm1", "--yes");
@@ -317,7 +317,7 @@ class HostRelayIT {
         assertEquals("application", snapshot("vm4@prepared"));
         assertEquals(List.of("freeze", "thaw"), calls("vm4"));
         String store = "--store=" + scratch.resolve("store");
-        cluster.ashlar("backup", "create", "vm4", store, "--unencrypted");
+        cluster.ashlar("backup", "create", "vm4", store);
         assertEquals(
                 "application",
                 cluster.ashlarJson("backup", "list", store, "-o", "json")
@@ -352,7 +352,7 @@ class HostRelayIT {
         Files.createFile(scratch.resolve("vm5.go"));
 
         Await.until("the thaw", LIMIT, () -> calls("vm5").equals(List.of("freeze", "thaw")));
-        cluster.restore();
+        cluster.startStopped();
         relay.resume();
         relay.awaitMatch("the relay reports", LIMIT, Pattern.compile("(only crash-consistent)"));
         assertEquals("crash", cluster.volume("vm5").snapshots().getFirst().consistency());
