@@ -125,7 +125,8 @@ class SnapshotCliTest extends CommandRunner {
         assertEquals(List.of("data@a", "log@a"), names("snapshot create data@a log@a -o json"));
         succeeds("snapshot create data@b");
         assertTrue(
-                out.matches("SNAPSHOT +SIZE +AGE +STATE +GROUP\ndata@b +2GiB +\\d+s +taken +-\n"),
+                out.matches(
+                        "SNAPSHOT +SIZE +AGE +STATE +GROUP +CONSISTENCY\ndata@b +2GiB +\\d+s +taken +- +crash\n"),
                 out);
 
         assertEquals(List.of("data@a", "data@b", "log@a"), names("snapshot list -o json"));
