@@ -65,6 +65,12 @@ public final class ServedEpoch {
     /** An idle coordinator keeps its lease this long, in case a client reconnects. */
     private static final long LINGER_NANOS = Duration.ofSeconds(1).toNanos();
 
+    /**
+     * A volume's owner may be restarting its relay. Without the metadata group, it could not get a
+     * new lease (P9).
+     */
+    private static final long OWNED_LINGER_NANOS = Duration.ofMinutes(10).toNanos();
+
     private final LeaseContext context;
     private final LeaseWatcher watcher;
     private final VolumeHost owner;
@@ -427,10 +433,14 @@ public final class ServedEpoch {
                 || coordinator.takingSnapshots()
                 || trim.filter(DeletedVolumeTrim::busy).isPresent()) {
             neededAt = context.now();
-        } else if (context.now() - neededAt > LINGER_NANOS) {
+        } else if (context.now() - neededAt > lingerNanos()) {
             coordinator.reportIdleExtents();
             stepDown("no client is attached and no background work is left");
         }
+    }
+
+    private long lingerNanos() {
+        return row.publications().owned().isEmpty() ? LINGER_NANOS : OWNED_LINGER_NANOS;
     }
 
     private void logIfWritesWait() {

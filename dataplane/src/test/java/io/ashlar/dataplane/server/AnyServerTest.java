@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.ashlar.common.id.Opener;
 import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.TestValues;
 import io.ashlar.metadata.api.Command;
@@ -15,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -163,6 +165,26 @@ class AnyServerTest {
                 }
             }
             assertArrayEquals(new byte[] {7}, other.read(0, 1));
+        } finally {
+            cluster.endSilence();
+        }
+    }
+
+    /** Checks P9 for an owner that was disconnected for longer than an idle lease lasts. */
+    @Test
+    void anOwnerReconnectsWhileTheMetadataGroupIsSilent() throws Exception {
+        cluster.createVolume("owned", SIZE);
+        cluster.createVolume("idle", SIZE);
+        UUID id = UUID.randomUUID();
+        Opener opener = new Opener("web", id, id, "nbd0", id, "");
+        cluster.accepted(new Command.TakeVolume(cluster.row("owned").id(), opener, false));
+        cluster.writeAndFlush("server-1", "owned:1", new byte[] {7});
+        cluster.writeAndFlush("server-1", "idle", new byte[] {7});
+        cluster.await("the idle lease ends", "idle", view -> !view.hasLiveHolder());
+
+        cluster.silenceMetadata();
+        try {
+            assertArrayEquals(new byte[] {7}, cluster.read("server-1", "owned:1", 1));
         } finally {
             cluster.endSilence();
         }

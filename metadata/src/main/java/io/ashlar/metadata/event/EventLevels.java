@@ -127,7 +127,7 @@ final class EventLevels {
     }
 
     private static int of(Publications next) {
-        if (!next.ownedBy(_ -> true).isEmpty()) {
+        if (!next.owned().isEmpty()) {
             return V0_4_0;
         }
         if (next.recordsAuthentication()) {

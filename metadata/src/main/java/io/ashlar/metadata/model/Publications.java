@@ -97,6 +97,11 @@ public record Publications(long changes, List<Publication> rows) {
         return rows.stream().filter(row -> isHost(row.node())).toList();
     }
 
+    /** Returns the publications that have an owner. */
+    public List<Publication> owned() {
+        return ownedBy(_ -> true);
+    }
+
     /** Returns the publications whose owners pass a test. */
     public List<Publication> ownedBy(Predicate<Opener> test) {
         return rows.stream()

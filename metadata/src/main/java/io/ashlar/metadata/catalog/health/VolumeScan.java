@@ -55,7 +55,7 @@ public final class VolumeScan {
                         oldest.add(volume);
                     }
                 }
-                if (!volume.publications().ownedBy(_ -> true).isEmpty()) {
+                if (!volume.publications().owned().isEmpty()) {
                     owned.add(volume.id());
                 }
                 next = new VolumeId(volume.id().value() + 1);

@@ -30,7 +30,7 @@ public final class FreezeRule {
 
     /** During a migration it is unknown which of the two owners runs the guest. */
     private static Optional<Publication> asked(VolumeRow volume) {
-        List<Publication> owned = volume.publications().ownedBy(_ -> true);
+        List<Publication> owned = volume.publications().owned();
         return owned.size() == 1 && !"off".equals(volume.labels().get("freeze"))
                 ? Optional.of(owned.getFirst())
                 : Optional.empty();

@@ -39,7 +39,7 @@ public final class ReleaseCommand implements Runnable {
     @Override
     public void run() {
         VolumeRow volume = session.volume(name).volume();
-        List<Publication> owned = volume.publications().ownedBy(_ -> true);
+        List<Publication> owned = volume.publications().owned();
         if (owned.isEmpty()) {
             requireFree(volume);
             session.print(new DoneReport("released", name));
