@@ -1,7 +1,11 @@
 package io.ashlar.dataplane.simulation;
 
 import io.ashlar.common.block.Blocks;
+import io.ashlar.common.block.Payload;
+import io.ashlar.common.id.Consistency;
 import io.ashlar.common.id.Opener;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.dataplane.coordinator.SnapshotReader;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
@@ -10,16 +14,19 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.List;
 import java.util.UUID;
 
 /**
  * Checks that no write of a released owner is applied after the next owner's first. The released
- * owner keeps writing, while its server or the coordinator is paused, partitioned or killed.
+ * owner keeps writing, while its server or the coordinator is paused, partitioned or killed. Under
+ * the same faults, a snapshot must hold all that the last owner wrote before it froze the volume.
  */
 final class ReleasedOwnerIsFenced {
     private static final String NAME = "a released owner is fenced";
+    private static final String FREEZE = "a snapshot waits for its freeze";
     private static final int HANDOVERS = 2;
 
     /** Above the stamps of all clients and of the origin. */
@@ -51,6 +58,7 @@ final class ReleasedOwnerIsFenced {
         for (int machine = 1; machine <= HANDOVERS; machine++) {
             owner = handOver(owner, machine);
         }
+        checkFreeze(owner);
     }
 
     private Attached handOver(Attached released, int machine) {
@@ -85,6 +93,62 @@ final class ReleasedOwnerIsFenced {
                             .formatted(volume.name(), released.grant.node(), next.grant.node()));
         }
         return next;
+    }
+
+    /** The owner writes out its caches after the snapshot is requested, and then reports that. */
+    private void checkFreeze(Attached owner) {
+        Command plan =
+                new Command.PlanSnapshots(
+                        new UUID(0x0DD, 0),
+                        List.of(new Command.WantedSnapshot(volume.name(), "frozen")),
+                        0,
+                        false);
+        if (!(world.metadata().own(plan) instanceof Answer.Snapshots(List<SnapshotRow> planned))) {
+            return;
+        }
+        SnapshotId id = planned.getFirst().id();
+        Server struck =
+                rng.pick(
+                        world.servers().stream().filter(server -> server != owner.server).toList());
+        world.eventQueue().after(rng.between(Nanos.millis(100), Nanos.seconds(3)), strike(struck));
+        driver.pass(rng.between(Nanos.millis(500), Nanos.seconds(4)));
+        long last = ++stamp;
+        driver.<Done>await(reply -> owner.volume.write(0, data(last), true, reply));
+        Answer answer =
+                world.metadata()
+                        .own(new Command.RecordFreeze(volume.id(), id, Consistency.FROZEN, ""));
+        if (!(answer instanceof Answer.Done)) {
+            throw new Violation(
+                    FREEZE, "the freeze of %s is refused: %s".formatted(volume.name(), answer));
+        }
+        if (Content.stamp(firstBlock(id), 0, 0) != last) {
+            throw new Violation(
+                    FREEZE,
+                    "the snapshot of %s lacks a write from before its freeze"
+                            .formatted(volume.name()));
+        }
+    }
+
+    private Payload firstBlock(SnapshotId id) {
+        driver.pass(Nanos.seconds(15));
+        VolumeView view = view();
+        SnapshotRow taken =
+                view.snapshots().stream()
+                        .filter(row -> row.id().equals(id) && row.taken())
+                        .findFirst()
+                        .orElseThrow(() ->
+                                new Violation(
+                                        FREEZE,
+                                        "%s is frozen, but has no snapshot"
+                                                .formatted(volume.name())));
+        ServerProcess process = world.servers().getFirst().process().orElseThrow();
+        SnapshotReader reader = new SnapshotClient(process, volume, view, taken).reader();
+        return driver.await(reply -> reader.read(0, 1, reply));
+    }
+
+    private VolumeView view() {
+        Query query = new Query.ReadVolume(volume.id());
+        return ((Answer.Volume) world.metadata().catalog().ask(query)).view();
     }
 
     /** Begins a fault, and returns its repair. */
@@ -152,15 +216,12 @@ final class ReleasedOwnerIsFenced {
     private Attached attach(Publication grant, List<Server> servers) {
         return driver.await(reply -> {
             Server server = rng.pick(servers);
-            Answer.Volume found =
-                    (Answer.Volume)
-                            world.metadata().catalog().ask(new Query.ReadVolume(volume.id()));
             server.process()
                     .orElseThrow()
                     .frontEnd()
                     .leases()
                     .attach(
-                            found.view(),
+                            view(),
                             grant.number(),
                             Reply.then(
                                     attached -> reply.done(new Attached(grant, server, attached)),
