@@ -1,5 +1,6 @@
 package io.ashlar.ops.process;
 
+import static io.ashlar.ops.cli.CommandRunner.assertContains;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -127,10 +128,6 @@ class HostRelayIT {
                     qemu.end(LIMIT),
                     "is in use by qemu-system-x86[%d] on machine".formatted(owner.qemu.pid()));
         }
-    }
-
-    private static void assertContains(String text, String part) {
-        assertTrue(text.contains(part), text);
     }
 
     private List<String> grants(String volume) {
@@ -362,9 +359,22 @@ class HostRelayIT {
     void anotherUserCannotConnect() throws IOException {
         relay("a6");
 
-        assertEquals(
-                "rwx------",
-                PosixFilePermissions.toString(
-                        Files.getPosixFilePermissions(scratch.resolve("a6"))));
+        Files.setPosixFilePermissions(scratch, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+        assertContains(
+                start(
+                                List.of(
+                                        "setpriv",
+                                        "--reuid=65534",
+                                        "--regid=65534",
+                                        "--clear-groups",
+                                        "qemu-io",
+                                        "-f",
+                                        "raw",
+                                        "-c",
+                                        "read 0 1",
+                                        "nbd+unix:///vm6?socket=" + scratch.resolve("a6")))
+                        .end(LIMIT),
+                "Permission denied");
     }
 }
