@@ -19,6 +19,16 @@ public record PublishedName(String volume, long number) {
                 : Optional.of(new PublishedName(name.substring(0, at), Long.parseLong(number)));
     }
 
+    /** Returns the number of the publication that an export names, or 0 if it names none. */
+    public static long numberOf(String export) {
+        return of(export).map(PublishedName::number).orElse(0L);
+    }
+
+    /** Returns an export's name without the number of a publication. */
+    public static String volumeOf(String export) {
+        return of(export).map(PublishedName::volume).orElse(export);
+    }
+
     @Override
     public String toString() {
         return volume + ":" + number;

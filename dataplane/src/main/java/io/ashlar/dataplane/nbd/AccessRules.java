@@ -25,8 +25,7 @@ public interface AccessRules {
     static String volume(String export) {
         return SnapshotName.of(export)
                 .map(SnapshotName::volume)
-                .or(() -> PublishedName.of(export).map(PublishedName::volume))
-                .orElse(export);
+                .orElseGet(() -> PublishedName.volumeOf(export));
     }
 
     /** Returns how a client is listed: by its address, or as {@code local} on a Unix socket. */

@@ -17,9 +17,8 @@ public sealed interface OwnerRequest {
     }
 
     /**
-     * Makes the opener the volume's owner. The answer is the export that it must attach, which is
-     * the volume's name if the volume gets no owner. Fails with {@code IN_USE} if another client
-     * has it.
+     * Makes the opener the volume's owner. The answer is the export that it must attach, or empty
+     * if the volume gets no owner. Fails with {@code IN_USE} if another client has it.
      *
      * @param migration whether the opener is the destination of a live migration
      */

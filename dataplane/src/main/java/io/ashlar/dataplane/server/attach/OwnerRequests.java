@@ -126,7 +126,7 @@ final class OwnerRequests {
     }
 
     private List<String> take(OwnerRequest.Take take, SocketAddress client) {
-        if (publication(take.export()) != 0) {
+        if (PublishedName.numberOf(take.export()) != 0) {
             return List.of();
         }
         Command command =
@@ -147,7 +147,7 @@ final class OwnerRequests {
     private List<String> release(OwnerRequest.Release release) {
         VolumeRow row = find(release.export());
         Opener opener = release.opener();
-        long number = publication(release.export());
+        long number = PublishedName.numberOf(release.export());
         for (Publication own :
                 row.publications().ownedBy(number == 0 ? opener::equals : opener::isSameDevice)) {
             if (number == 0 || number == own.number()) {
@@ -193,9 +193,8 @@ final class OwnerRequests {
 
     private List<String> reportFreeze(OwnerRequest.ReportFreeze report) {
         VolumeRow row = find(report.export());
-        long number = publication(report.export());
-        if (row.publications().ownedBy(_ -> true).stream()
-                .noneMatch(own -> own.number() == number)) {
+        long number = PublishedName.numberOf(report.export());
+        if (row.publications().owned().stream().noneMatch(own -> own.number() == number)) {
             throw new StorageException(ErrorCode.DENIED, "this machine no longer owns the volume");
         }
         metadata.submit(
@@ -217,10 +216,6 @@ final class OwnerRequests {
             throw new StorageException(ErrorCode.NOT_FOUND, "the snapshot was given up");
         }
         return rows.getFirst().taken();
-    }
-
-    private static long publication(String export) {
-        return PublishedName.of(export).map(PublishedName::number).orElse(0L);
     }
 
     private VolumeRow find(String export) {

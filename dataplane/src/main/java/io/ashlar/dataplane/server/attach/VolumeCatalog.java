@@ -148,7 +148,7 @@ public final class VolumeCatalog implements VolumeDirectory {
      * admitted.
      */
     private static boolean isReadOnly(String name, VolumeView view) {
-        return view.volume().publications().isReadOnly(publication(name));
+        return view.volume().publications().isReadOnly(PublishedName.numberOf(name));
     }
 
     private static Reply<AttachedVolume> restricted(
@@ -165,33 +165,27 @@ public final class VolumeCatalog implements VolumeDirectory {
 
     @Override
     public void attachWriter(String name, SocketAddress client, Reply<AttachedVolume> reply) {
-        open(name, Optional.of(client).filter(_ -> publication(name) == 0), reply);
+        open(name, Optional.of(client).filter(_ -> PublishedName.numberOf(name) == 0), reply);
     }
 
     private void open(String name, Optional<SocketAddress> writer, Reply<AttachedVolume> frontEnd) {
         Reply<AttachedVolume> reply =
                 Reply.then(volume -> frontEnd.done(new SingleReplyVolume(volume)), frontEnd);
-        SnapshotName.of(name)
-                .ifPresentOrElse(
-                        wanted ->
-                                snapshot(
-                                        wanted,
-                                        reply,
-                                        (view, row) -> opener.open(view, row, reply)),
-                        () ->
-                                admitted(
-                                        name,
-                                        reply,
-                                        (view, current) ->
-                                                attach(
-                                                        name,
-                                                        view,
-                                                        writer.isPresent() && current
-                                                                ? ifOnlyWriter(
-                                                                        view.volume().id(),
-                                                                        writer.get(),
-                                                                        reply)
-                                                                : restricted(name, view, reply))));
+        Optional<SnapshotName> snapshot = SnapshotName.of(name);
+        if (snapshot.isPresent()) {
+            snapshot(snapshot.get(), reply, (view, row) -> opener.open(view, row, reply));
+            return;
+        }
+        admitted(
+                name,
+                reply,
+                (view, current) -> {
+                    if (writer.isPresent() && current) {
+                        attach(name, view, ifOnlyWriter(view.volume().id(), writer.get(), reply));
+                    } else {
+                        attach(name, view, restricted(name, view, reply));
+                    }
+                });
     }
 
     /** Asks after the attach, because no server reports a client that waits for a takeover. */
@@ -220,7 +214,9 @@ public final class VolumeCatalog implements VolumeDirectory {
                 name,
                 writer,
                 Reply.then(
-                        volume -> new LossDismissal(client, publication(name)).run(volume, reply),
+                        volume ->
+                                new LossDismissal(client, PublishedName.numberOf(name))
+                                        .run(volume, reply),
                         reply));
     }
 
@@ -257,14 +253,6 @@ public final class VolumeCatalog implements VolumeDirectory {
         return Done.DONE;
     }
 
-    private static String volume(String name) {
-        return PublishedName.of(name).map(PublishedName::volume).orElse(name);
-    }
-
-    private static long publication(String name) {
-        return PublishedName.of(name).map(PublishedName::number).orElse(0L);
-    }
-
     /**
      * Looks up a volume, and refuses early if it is published to another node. The coordinator
      * makes the authoritative check. A publication that is newer than the list is refused too,
@@ -274,22 +262,26 @@ public final class VolumeCatalog implements VolumeDirectory {
      */
     private void admitted(String name, Reply<?> reply, BiConsumer<VolumeView, Boolean> use) {
         view(
-                new Query.ShowVolume(volume(name), /* retained= */ false, /* former= */ true),
-                publication(name),
+                new Query.ShowVolume(
+                        PublishedName.volumeOf(name), /* retained= */ false, /* former= */ true),
+                PublishedName.numberOf(name),
                 reply,
                 (view, current) -> {
                     Publications publications = view.volume().publications();
-                    if (Admission.of(publications).refuses(publication(name))) {
+                    if (Admission.of(publications).refuses(PublishedName.numberOf(name))) {
                         reply.failed(
                                 ErrorCode.HELD,
                                 RewriteRow.refusal(view.volume())
-                                        .orElseGet(() -> refusal(volume(name), publications)));
-                    } else if (publication(name) > publications.changes()) {
+                                        .orElseGet(() ->
+                                                refusal(
+                                                        PublishedName.volumeOf(name),
+                                                        publications)));
+                    } else if (PublishedName.numberOf(name) > publications.changes()) {
                         reply.failed(
                                 ErrorCode.UNAVAILABLE,
                                 "this server knows no publication '%s': it does not exist, or the metadata group is unavailable"
                                         .formatted(name));
-                    } else if (requiresAuthentication(publications, publication(name))) {
+                    } else if (requiresAuthentication(publications, PublishedName.numberOf(name))) {
                         reply.failed(
                                 ErrorCode.HELD,
                                 "publication '%s' belongs to an NVMe host that must authenticate, and cannot be used through NBD"
@@ -335,19 +327,21 @@ public final class VolumeCatalog implements VolumeDirectory {
     }
 
     private void attach(String name, VolumeView view, Reply<AttachedVolume> reply) {
-        lookup.remember(volume(name), view, Optional.empty());
+        lookup.remember(PublishedName.volumeOf(name), view, Optional.empty());
         Shard shard = placements.of(view.volume().id());
         // The volume may have lost its name between the lookup and the grant of its lease.
         Consumer<AttachedVolume> check =
                 attached -> {
-                    if (shard.leases().withNewestNames(view.volume()).answersTo(volume(name))) {
+                    if (shard.leases()
+                            .withNewestNames(view.volume())
+                            .answersTo(PublishedName.volumeOf(name))) {
                         reply.done(attached);
                     } else {
                         attached.detach();
-                        reply.failed(ErrorCode.UNAVAILABLE, renamed(volume(name)));
+                        reply.failed(ErrorCode.UNAVAILABLE, renamed(PublishedName.volumeOf(name)));
                     }
                 };
-        opener.attach(view, publication(name), Reply.then(check, reply));
+        opener.attach(view, PublishedName.numberOf(name), Reply.then(check, reply));
     }
 
     private static String renamed(String name) {
