@@ -5,16 +5,14 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.time.Polling;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -166,15 +164,10 @@ public final class Route {
 
     /** Uses a handshake of its own, because a server may accept connections but not the export. */
     private ServedExport serving() {
-        Map<Boolean, List<HostPort>> silent =
-                known.stream()
-                        .collect(
-                                Collectors.partitioningBy(
-                                        server -> ServerProbe.of(server).hasFailed()));
+        List<HostPort> failed =
+                known.stream().filter(server -> ServerProbe.of(server).hasFailed()).toList();
         List<HostPort> order =
-                Stream.of(false, true)
-                        .flatMap(key -> silent.getOrDefault(key, List.of()).stream())
-                        .toList();
+                known.stream().sorted(Comparator.comparing(failed::contains)).toList();
         Consumer<NbdHandshake> options =
                 replacesClients ? handshake -> handshake.declareClientsEnded(export) : _ -> {};
         try (ServerLink link = ServerLink.first(connector(), order, export, options)) {

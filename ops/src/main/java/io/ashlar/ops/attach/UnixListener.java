@@ -55,7 +55,7 @@ public final class UnixListener {
                 Files.delete(socket);
             }
             check(Libc.bind(descriptor, address));
-            PrivateFiles.restrictSocket(socket); // nobody can connect before the next call
+            PrivateFiles.restrictSocket(socket); // no client can connect before the next call
             check(Libc.listen(descriptor, BACKLOG));
             return new UnixListener(descriptor);
         } catch (IOException e) {

@@ -34,7 +34,7 @@ public record ClusterCalls(MetadataClient metadata, Supplier<Optional<TlsFiles>>
     private static final Logger LOG = LoggerFactory.getLogger(ClusterCalls.class);
 
     /** About as long as the timeout of the Kubernetes sidecar that asks for a snapshot. */
-    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(20);
 
     @Override
     public Answer ask(Query query) {
