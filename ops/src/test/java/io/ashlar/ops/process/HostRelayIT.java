@@ -313,7 +313,7 @@ class HostRelayIT {
         hook("vm4", "");
         assertEquals("application", snapshot("vm4@prepared"));
         assertEquals(List.of("freeze", "thaw"), calls("vm4"));
-        String store = "--store=" + scratch.resolve("store");
+        String store = "--store=" + Files.createDirectory(scratch.resolve("store"));
         cluster.ashlar("backup", "create", "vm4", store);
         assertEquals(
                 "application",
