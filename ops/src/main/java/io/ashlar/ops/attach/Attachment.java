@@ -305,12 +305,13 @@ public final class Attachment implements AutoCloseable {
     }
 
     /**
-     * Whether the driver can attach a device. Unlike {@link #living}, it needs no identifier, which
-     * Linux before 5.14 lacks.
+     * Whether a device has no volume. Unlike {@link #living}, it needs no identifier, which Linux
+     * before 5.14 lacks. The driver also reports a free device as attached while a program has it
+     * open, as udev has after each detachment.
      */
     public static boolean isFree(NbdDevice device) {
         try (NbdDriver driver = NbdDriver.open()) {
-            return !driver.attached(device);
+            return !driver.attached(device) || !device.isStarted();
         }
     }
 

@@ -54,6 +54,11 @@ public record NbdDevice(int index) {
         }
     }
 
+    /** Whether the device has had connections since it was last closed. */
+    boolean isStarted() {
+        return Files.exists(Path.of("/sys/block/nbd" + index + "/pid"));
+    }
+
     @Override
     public String toString() {
         return "/dev/nbd" + index;
