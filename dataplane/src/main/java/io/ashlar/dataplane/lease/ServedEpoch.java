@@ -130,6 +130,9 @@ public final class ServedEpoch {
     /** When the volume last had a client or background work. */
     private long neededAt;
 
+    /** Until when the lease is kept for an owner that has disconnected. */
+    private long awaitsOwnerUntil;
+
     ServedEpoch(
             LeaseContext context,
             LeaseWatcher watcher,
@@ -172,6 +175,7 @@ public final class ServedEpoch {
         VolumeLimits limits = row.policy().limits();
         limit = limits.any() ? Optional.of(new RateLimit(limits, now)) : Optional.empty();
         neededAt = now;
+        awaitsOwnerUntil = now;
     }
 
     /** Returns the volume's id. */
@@ -296,6 +300,9 @@ public final class ServedEpoch {
             if (attachments.isEmpty()) {
                 coordinator.reportIdleExtents();
             }
+            if (!row.publications().owned().isEmpty()) {
+                awaitsOwnerUntil = context.now() + OWNED_LINGER_NANOS;
+            }
         }
         neededAt = context.now();
     }
@@ -409,7 +416,7 @@ public final class ServedEpoch {
      * Whether the coordinator is only waiting for client requests, so that ticks may be infrequent.
      */
     public boolean quiescent() {
-        return !attachments.isEmpty() && coordinator.quiescent() && !copying();
+        return (!attachments.isEmpty() || awaitsOwner()) && coordinator.quiescent() && !copying();
     }
 
     private void doTick() {
@@ -433,14 +440,14 @@ public final class ServedEpoch {
                 || coordinator.takingSnapshots()
                 || trim.filter(DeletedVolumeTrim::busy).isPresent()) {
             neededAt = context.now();
-        } else if (context.now() - neededAt > lingerNanos()) {
+        } else if (context.now() - neededAt > LINGER_NANOS && !awaitsOwner()) {
             coordinator.reportIdleExtents();
             stepDown("no client is attached and no background work is left");
         }
     }
 
-    private long lingerNanos() {
-        return row.publications().owned().isEmpty() ? LINGER_NANOS : OWNED_LINGER_NANOS;
+    private boolean awaitsOwner() {
+        return awaitsOwnerUntil - context.now() > 0 && trim.isEmpty();
     }
 
     private void logIfWritesWait() {

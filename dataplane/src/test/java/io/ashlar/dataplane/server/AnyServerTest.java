@@ -191,6 +191,18 @@ class AnyServerTest {
     }
 
     @Test
+    void backgroundWorkKeepsNoLeaseForAnAbsentOwner() throws Exception {
+        cluster.createVolume("absent", SIZE);
+        UUID id = UUID.randomUUID();
+        Opener opener = new Opener("web", id, id, "nbd0", id, "");
+        cluster.accepted(new Command.TakeVolume(cluster.row("absent").id(), opener, false));
+
+        cluster.snapshot("absent", "s");
+
+        cluster.await("the lease ends", "absent", view -> !view.hasLiveHolder());
+    }
+
+    @Test
     void theVolumeGoesOnElsewhereWhenItsHolderStops() throws Exception {
         cluster.createVolume("moving", SIZE);
         byte[] data = TestValues.random(9, 100_000);

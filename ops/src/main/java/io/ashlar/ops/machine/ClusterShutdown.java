@@ -8,6 +8,7 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.machine.ClusterUnits.Instance;
+import io.ashlar.ops.report.ClientReport;
 import io.ashlar.ops.systemd.Unit;
 import io.ashlar.ops.systemd.UnitState;
 import java.util.ArrayList;
@@ -50,6 +51,7 @@ public final class ClusterShutdown {
                                         .holder()
                                         .filter(holder -> alive.contains(holder.server()))
                                         .isPresent())
+                        .filter(row -> !awaitsOwner(cluster, row))
                         .map(VolumeRow::name)
                         .toList();
         if (!used.isEmpty()) {
@@ -58,6 +60,15 @@ public final class ClusterShutdown {
                     "nothing was stopped, because a client or background work uses %s: stop it first, or add --force"
                             .formatted(ServerMaintenance.names(used)));
         }
+    }
+
+    /** A coordinator keeps its lease for a while after the machine of an owner has crashed. */
+    private static boolean awaitsOwner(ClusterAccess cluster, VolumeRow volume) {
+        return !volume.publications().owned().isEmpty()
+                && ClientReport.ask(cluster, List.of(volume.id()))
+                        .apply(volume.id())
+                        .filter(List::isEmpty)
+                        .isPresent();
     }
 
     /** A machine that does not answer is reported at the end instead. */

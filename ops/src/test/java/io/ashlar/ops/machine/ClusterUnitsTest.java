@@ -7,11 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.Opener;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.AttachedClient;
 import io.ashlar.metadata.model.MaintenanceWindow.Check;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
@@ -28,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -250,6 +254,23 @@ class ClusterUnitsTest {
         cluster.accept(new Command.AcquireLease(volume.volume().id(), cluster.process(1), false));
         assertFails("uses volume db", this::shutDown);
         assertEquals(List.of(), steps);
+    }
+
+    @Test
+    void anOwnerPreventsTheShutdownOnlyWhileItIsConnected() {
+        VolumeId id = volume.volume().id();
+        UUID web = new UUID(1, 1);
+        cluster.accept(
+                new Command.TakeVolume(id, new Opener("web", web, web, "nbd0", web, ""), false));
+        cluster.accept(new Command.AcquireLease(id, cluster.process(1), false));
+        List.of(2, 3).forEach(cluster::reportClients);
+        cluster.reportClients(
+                1, new AttachedClient(id, cluster.process(1).server(), "nbd", "10.0.0.7", false));
+        assertFails("uses volume db", this::shutDown);
+
+        cluster.reportClients(1);
+        shutDown();
+        assertTrue(steps.contains("STOP SERVER server-1"));
     }
 
     @Test
