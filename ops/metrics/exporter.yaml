@@ -92,7 +92,7 @@ rules:
   labels: {"$1": "$2"}
   type: COUNTER
   cache: true
-- pattern: '^ashlar<type=(\w+), name="(.+)"><>(log_written_bytes|log_direct_bytes|cleaned_bytes|map_cache_misses|scrub_bad_blocks): '
+- pattern: '^ashlar<type=(\w+), name="(.+)"><>(log_written_bytes|log_direct_bytes|cleaned_bytes|defragmented_bytes|map_cache_misses|scrub_bad_blocks): '
   attrNameSnakeCase: true
   name: ashlar_$1_$3_total
   labels: {"$1": "$2"}

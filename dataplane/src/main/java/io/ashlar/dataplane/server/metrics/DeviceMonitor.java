@@ -160,6 +160,7 @@ public final class DeviceMonitor {
                 store.roomBytes(),
                 use.logBytes(),
                 use.cleanedBytes(),
+                store.defragmentedBytes(),
                 store.directBytes(),
                 store.mapMisses(),
                 store.locationBytes(),

@@ -10,6 +10,7 @@ record DeviceReading(
         @Meaning("Free space: bytes that clients can still write.") long freeBytes,
         @Meaning("Bytes written to the device's log.") long logWrittenBytes,
         @Meaning("Bytes of the log that garbage collection rewrote.") long cleanedBytes,
+        @Meaning("Bytes of the log that defragmentation rewrote.") long defragmentedBytes,
         @Meaning("Bytes of the log that were written with direct I/O.") long logDirectBytes,
         @Meaning("Block map pages that were needed, but not in the map cache.") long mapCacheMisses,
         @Meaning("Memory that holds the locations of blocks whose maps are not cached.")

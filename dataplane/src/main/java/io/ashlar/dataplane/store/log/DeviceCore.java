@@ -21,6 +21,7 @@ import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.format.SyncedMark;
 import io.ashlar.dataplane.store.log.gc.Coalescer;
 import io.ashlar.dataplane.store.log.gc.Compressor;
+import io.ashlar.dataplane.store.log.gc.Defragmenter;
 import io.ashlar.dataplane.store.log.gc.Housekeeping;
 import io.ashlar.dataplane.store.log.gc.LogShrinker;
 import io.ashlar.dataplane.store.log.read.ChangedBlocksScan;
@@ -97,6 +98,7 @@ final class DeviceCore {
     private final Housekeeping housekeeping;
     private final LogShrinker shrinker;
     private final Compressor compressor;
+    private final Defragmenter defragmenter;
     private final Coalescer coalescer;
     private final DirectReads directReads;
     private final LocationLoader locationLoader;
@@ -153,6 +155,7 @@ final class DeviceCore {
                         device, tail, space, reservation, durability, housekeeping.compaction());
         this.compressor =
                 new Compressor(device, tail, space, admission, appender, durability, ioTasks);
+        this.defragmenter = new Defragmenter(device, tail, space, admission, appender, ioTasks);
         this.coalescer = new Coalescer(device, space, checkpoint, appender, durability);
         this.locationLoader = new LocationLoader(device, ioTasks);
         this.directReads = new DirectReads(device);
@@ -174,6 +177,12 @@ final class DeviceCore {
 
     Compressor compressor() {
         return compressor;
+    }
+
+    /** Starts no more optional background work, because the device is closing. */
+    void stopRewriting() {
+        compressor.stop();
+        defragmenter.stop();
     }
 
     Superblock superblock() {
@@ -282,6 +291,11 @@ final class DeviceCore {
         return housekeeping.conversion().remainingBytes();
     }
 
+    /** See {@link LogStore#defragmentedBytes}. */
+    long defragmentedBytes() {
+        return defragmenter.rewrittenBytes();
+    }
+
     /** See {@link LogStore#locationBytes}. */
     long locationBytes() {
         return LocationMemory.bytesFor(device.cache.locations().size());
@@ -329,6 +343,8 @@ final class DeviceCore {
                 staleLists.tick();
                 device.pendingByMirror.forgetDropped();
                 compressor.tick();
+                defragmenter.requested(directReads.takeShortReads() * Blocks.SIZE);
+                defragmenter.tick();
                 coalescer.tick();
                 housekeeping.conversion().tick();
                 locationLoader.tick();
@@ -427,6 +443,7 @@ final class DeviceCore {
             case StoreRequest.Sync _ -> durability.await(reply);
             case StoreRequest.Read(BlockRange range) -> {
                 if (within(mirror, range, reply)) {
+                    defragmenter.requested((long) range.count() * Blocks.SIZE);
                     reads.blocks(mirror, range, reply);
                 }
             }
@@ -439,6 +456,7 @@ final class DeviceCore {
                     work.begin(new ChangedBlocksScan(mirror, after, () -> present(mirror), reply));
             case StoreRequest.ReadAsOf(Cut cut, BlockRange range) -> {
                 if (within(mirror, range, reply) && hasSnapshot(mirror, cut, range, reply)) {
+                    defragmenter.requested((long) range.count() * Blocks.SIZE);
                     reads.asOf(mirror, cut, range, reply);
                 }
             }
@@ -650,13 +668,14 @@ final class DeviceCore {
             housekeeping.examined(pendingRecord.examinedPages(mirror));
             tail.bypass().recordAppend(mirror.row.id(), pendingRecord.payload().length);
             shrinker.written(pendingRecord.payload().length);
+            defragmenter.requested(pendingRecord.payload().length);
             compressor.appended(mirror, pendingRecord.record(), pendingRecord.payload().length);
             if (request instanceof StoreRequest.Append(JournalRecord record)) {
                 reads.appended(mirror.row.id(), record);
             }
             appended.add(reply);
         } else if ((reclaiming || space.couldFit(type, bytes))
-                && (housekeeping.mayGain() || compressor.pinsSegments())) {
+                && (housekeeping.mayGain() || rewritePinsSegments())) {
             parked.block(new QueuedRequest(mirror.row.id(), request, reply));
         } else {
             space.markStuck();
@@ -752,7 +771,7 @@ final class DeviceCore {
             boolean waiting = compressor.awaitsSpace() || parked.blocksAll();
             housekeeping.step(written, waiting && forSpace, mayClean);
             if (mayClean) {
-                compress();
+                rewrite();
                 housekeeping.examined(coalescer.step());
                 locationLoader.step();
             }
@@ -771,8 +790,12 @@ final class DeviceCore {
         }
     }
 
-    private void compress() throws IOException {
-        long bytes = compressor.step(housekeeping::mayGain);
+    private boolean rewritePinsSegments() {
+        return compressor.pinsSegments() || defragmenter.pinsSegments();
+    }
+
+    private void rewrite() throws IOException {
+        long bytes = compressor.step(housekeeping::mayGain) + defragmenter.step();
         if (bytes > 0) {
             housekeeping.appended(bytes);
         }
@@ -790,6 +813,7 @@ final class DeviceCore {
         return failure.isEmpty()
                 && (housekeeping.busy()
                         || (compressor.busy() && !(compressor.awaitsSpace() && awaitsIoTask()))
+                        || defragmenter.busy()
                         || coalescer.busy()
                         || locationLoader.busy()
                         || work.busy()
@@ -807,7 +831,7 @@ final class DeviceCore {
                 ? durability.running()
                 : checkpoint.running()
                         || housekeeping.awaitsRead()
-                        || (compressor.pinsSegments() && !housekeeping.mayGain());
+                        || (rewritePinsSegments() && !housekeeping.mayGain());
     }
 
     /** Returns whether requests are waiting for space, map memory or a table update. */

@@ -349,7 +349,7 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
 
     private void beginClosing() {
         fastPath.awaitLast();
-        core.compressor().stop();
+        core.stopRewriting();
         closing = true;
     }
 

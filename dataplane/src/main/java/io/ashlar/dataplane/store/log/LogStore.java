@@ -265,6 +265,11 @@ public final class LogStore implements DeviceStore {
         return thread.core().unconvertedBytes();
     }
 
+    /** Returns the block data that was rewritten in volume order. Thread-safe. */
+    public long defragmentedBytes() {
+        return thread.core().defragmentedBytes();
+    }
+
     /** Returns the error message if the device has failed. All requests then fail with it. */
     public Optional<String> failure() {
         return thread.core().failure().map(StoreAnswer.Failed::message);

@@ -117,11 +117,15 @@ final class BenchDevice implements DeviceClient, IoTaskRunner {
         return core.admission();
     }
 
-    /** Returns the bytes that the cleaner has moved. */
     long unconvertedBytes() {
         return core.unconvertedBytes();
     }
 
+    long defragmentedBytes() {
+        return core.defragmentedBytes();
+    }
+
+    /** Returns the bytes that the cleaner has moved. */
     long cleanedBytes() {
         return core.use().cleanedBytes();
     }

@@ -67,6 +67,14 @@ class CrashEnumerationTest {
     }
 
     @Test
+    void defragmentationLosesNothingAtAnyCrashPoint() throws IOException {
+        CrashWorkload workload = CrashWorkload.withLongRanges(3);
+        workload.defragment();
+        assertTrue(workload.device().defragmentedBytes() > 0);
+        assertEquals(Optional.empty(), enumerate(workload, 1, "boot-2"));
+    }
+
+    @Test
     void locationsAndTheConversionLoseNothingAtAnyCrashPoint() throws IOException {
         assertEquals(Optional.empty(), enumerateWithLocations(FaultyFiles.Fault.NONE));
     }

@@ -161,6 +161,24 @@ final class CrashWorkload {
         takeAnswers();
     }
 
+    /** Rewrites scattered blocks that a snapshot shares, while some of them are overwritten. */
+    void defragment() throws IOException {
+        MirrorId id = Samples.M1;
+        ModelMirror model = history(id).current();
+        for (int block = HOT - 1; block >= 0; block--) {
+            append(id, next(model, Samples.data(block, Samples.payload(block, 1))));
+        }
+        snapshot(id, model);
+        run(0);
+        var _ = device.read(id, Samples.range(0, Blocks.PER_PAGE));
+        device.tick();
+        while (device.busy()) {
+            write(id, model);
+            device.flush();
+        }
+        run(0);
+    }
+
     /** Converts the maps of an earlier release, and then changes the run under a snapshot. */
     void coalesceOldMaps() throws IOException {
         MirrorId id = Samples.M1;

@@ -53,7 +53,7 @@ public final class Compressor {
 
     private volatile Predicate<VolumeId> wanted = _ -> false;
     private volatile boolean catchingUp;
-    private @Nullable PageCompression task;
+    private @Nullable PageRewrite task;
     private int nextPage;
     private boolean awaitsMaps;
     private boolean mapsRead;
@@ -214,12 +214,12 @@ public final class Compressor {
         List<PlainPages.Version> versions = mirror.plain.take(page);
         if (versions.size() >= CompressionSample.MIN_PAGE_BLOCKS) {
             tail.flush();
-            task = new PageCompression(device, mirror, page, versions);
-            ioTasks.background(task);
+            task = PageRewrite.compressing(device, mirror, page, versions);
+            task.start(ioTasks);
         }
     }
 
-    private long finish(PageCompression ended, BooleanSupplier mayGain) throws IOException {
+    private long finish(PageRewrite ended, BooleanSupplier mayGain) throws IOException {
         if (ended.error().isEmpty() && device.version < DeviceTable.COMPRESSION) {
             durability.raiseVersion(DeviceTable.COMPRESSION);
             return 0;

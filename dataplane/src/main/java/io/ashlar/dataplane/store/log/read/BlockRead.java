@@ -36,6 +36,9 @@ public final class BlockRead {
     private static final ValueLayout.OfLong TAG =
             ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
+    private static final int MIN_SCATTERED_RUNS = 16;
+    private static final int MAX_SCATTERED_RUN_BLOCKS = 4;
+
     /** A run of {@code count} blocks, from block {@code first}, that is contiguous in the log. */
     record Piece(int first, int count, long at, int length) {
         long end() {
@@ -117,6 +120,21 @@ public final class BlockRead {
             bytes += length;
         }
         return bytes;
+    }
+
+    /** Returns whether the blocks lie in many short runs, each of which takes a disk request. */
+    public boolean isScattered() {
+        int blocks = 0;
+        int runs = 0;
+        long end = 0;
+        for (int i = 0; i < at.length; i++) {
+            if (at[i] != 0) {
+                blocks++;
+                runs += at[i] < end || at[i] - end > ReadRange.MAX_GAP ? 1 : 0;
+                end = end(i);
+            }
+        }
+        return runs >= MIN_SCATTERED_RUNS && blocks <= runs * MAX_SCATTERED_RUN_BLOCKS;
     }
 
     /** Returns whether this read has at most {@link #MAX_CACHED_BLOCKS} blocks. */

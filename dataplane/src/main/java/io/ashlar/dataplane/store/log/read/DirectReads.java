@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,12 +39,18 @@ public final class DirectReads {
     private final DiskLatency latency;
     private final CacheAdmission longAdmission = new CacheAdmission();
     private final AtomicInteger inFlight = new AtomicInteger();
+    private final LongAdder shortReads = new LongAdder();
 
     public DirectReads(Device device) {
         this.reader = device.log.asyncReader();
         this.batches = device.log.batchReader();
         this.cache = device.cached;
         this.latency = device.readLatency;
+    }
+
+    /** Returns the number of short reads since the previous call. */
+    public long takeShortReads() {
+        return shortReads.sumThenReset();
     }
 
     /**
@@ -120,6 +127,7 @@ public final class DirectReads {
         }
         Fetch fetch = new Fetch(ranges, sink, then);
         inFlight.incrementAndGet();
+        shortReads.increment();
         for (int i = 0; i < ranges.size(); i++) {
             if (!start(loop, ranges.get(i), fetch, i)) {
                 fetch.ended(i, null);

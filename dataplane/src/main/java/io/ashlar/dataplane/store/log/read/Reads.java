@@ -54,6 +54,11 @@ public final class Reads {
             long block = range.first() + i;
             read.add(i, mirror.map.pageOf(block), BlockMap.indexOf(block));
         }
+        if (!read.isShort() && read.isScattered()) {
+            mirror.scattered.set(
+                    (int) (range.first() / Blocks.PER_PAGE),
+                    (int) Math.ceilDiv(range.end(), Blocks.PER_PAGE));
+        }
         MirrorId id = mirror.row.id();
         start(read, () -> reportingDamage(id, answer(range, read)), reply);
     }

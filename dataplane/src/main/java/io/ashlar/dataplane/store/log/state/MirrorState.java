@@ -12,6 +12,7 @@ import io.ashlar.dataplane.store.log.format.PageList;
 import io.ashlar.dataplane.store.log.format.StaleBody;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.BitSet;
 import java.util.List;
 
 /**
@@ -25,6 +26,9 @@ public final class MirrorState {
     public final SnapshotVersions versions;
     public final TailIndex tail;
     public final PlainPages plain;
+
+    /** The pages that a client's long read has found scattered over the log. Not stored. */
+    public final BitSet scattered = new BitSet();
 
     /** The row that the next device table will contain. */
     public MirrorRow row;

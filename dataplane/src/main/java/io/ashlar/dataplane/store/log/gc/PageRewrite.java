@@ -14,24 +14,27 @@ import io.ashlar.dataplane.store.log.state.MapPage;
 import io.ashlar.dataplane.store.log.state.MirrorState;
 import io.ashlar.dataplane.store.log.state.PlainPages;
 import io.ashlar.dataplane.store.log.task.IoTask;
+import io.ashlar.dataplane.store.log.task.IoTaskRunner;
 import io.ashlar.dataplane.store.log.write.Appender;
 import io.ashlar.dataplane.store.log.write.LogTail;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads and encodes plain versions of one page on another thread. The device thread then appends
- * them.
+ * Reads plain versions of one page on another thread, and may compress them there. The device
+ * thread then appends them.
  */
-final class PageCompression implements IoTask {
+final class PageRewrite implements IoTask {
 
     private final Device device;
     private final MirrorState mirror;
     private final int page;
     private final List<PlainPages.Version> versions;
     private final BlockRead read;
+    private final boolean compresses;
 
     /** The stored form of each version; empty for a damaged one, which is left to the scrub. */
     private final List<byte[]> encoded = new ArrayList<>();
@@ -39,8 +42,23 @@ final class PageCompression implements IoTask {
     private Optional<String> error = Optional.empty();
     private boolean ended;
 
-    PageCompression(
+    static PageRewrite compressing(
             Device device, MirrorState mirror, int page, List<PlainPages.Version> versions) {
+        return new PageRewrite(device, mirror, page, versions, /* compresses= */ true);
+    }
+
+    static PageRewrite moving(
+            Device device, MirrorState mirror, int page, List<PlainPages.Version> versions) {
+        return new PageRewrite(device, mirror, page, versions, /* compresses= */ false);
+    }
+
+    private PageRewrite(
+            Device device,
+            MirrorState mirror,
+            int page,
+            List<PlainPages.Version> versions,
+            boolean compresses) {
+        this.compresses = compresses;
         this.device = device;
         this.mirror = mirror;
         this.page = page;
@@ -49,13 +67,24 @@ final class PageCompression implements IoTask {
         for (int i = 0; i < versions.size(); i++) {
             read.add(i, versions.get(i).entry(), versions.get(i).at());
         }
+    }
+
+    boolean isScattered() {
+        return read.isScattered();
+    }
+
+    /** Starts the read. The versions must have been flushed to the file. */
+    void start(IoTaskRunner ioTasks) {
         device.segments.pin(read.locations());
+        ioTasks.background(this);
     }
 
     @Override
     public void run() {
         try {
-            BlockCodec.load();
+            if (compresses) {
+                BlockCodec.load();
+            }
             if (device.cached == null) {
                 read.run();
             } else {
@@ -66,12 +95,15 @@ final class PageCompression implements IoTask {
             return;
         }
         for (int i = 0; i < versions.size(); i++) {
-            encoded.add(
-                    read.isBad(i)
-                            ? LogRecord.NO_BODY
-                            : BlockCodec.encode(
-                                    read.bytes(), i << Blocks.SHIFT, read.checksums()[i]));
+            encoded.add(read.isBad(i) ? LogRecord.NO_BODY : storedForm(i));
         }
+    }
+
+    private byte[] storedForm(int i) {
+        int from = i << Blocks.SHIFT;
+        return compresses
+                ? BlockCodec.encode(read.bytes(), from, read.checksums()[i])
+                : Arrays.copyOfRange(read.bytes(), from, from + Blocks.SIZE);
     }
 
     @Override
@@ -145,7 +177,7 @@ final class PageCompression implements IoTask {
                                 plain.kind(),
                                 plain.checksum(),
                                 plain.seq(),
-                                stored.length),
+                                compresses ? stored.length : plain.encodedBytes()),
                         stored);
                 added++;
             }
