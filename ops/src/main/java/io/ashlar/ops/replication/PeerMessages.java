@@ -81,8 +81,8 @@ public final class PeerMessages {
      */
     public static byte[] encode(byte[] data) {
         byte[] checksums = checksums(data);
-        byte[] frame = ZSTD.compress(data);
-        return ByteBuffer.allocate(checksums.length + frame.length)
+        ByteBuffer frame = ZSTD.compress(data);
+        return ByteBuffer.allocate(checksums.length + frame.remaining())
                 .put(checksums)
                 .put(frame)
                 .array();
@@ -91,7 +91,7 @@ public final class PeerMessages {
     static byte[] decode(byte[] encoded, int length) {
         int frameAt = Math.ceilDiv(length, Blocks.SIZE) * Integer.BYTES;
         try {
-            byte[] data = ZSTD.decompress(encoded, Math.min(frameAt, encoded.length), length);
+            byte[] data = ZSTD.decompress(ByteBuffer.wrap(encoded).position(frameAt), length);
             if (Arrays.equals(checksums(data), Arrays.copyOf(encoded, frameAt))) {
                 return data;
             }

@@ -3,8 +3,10 @@ package io.ashlar.ops.backup.store;
 import io.ashlar.common.block.Blocks;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -98,7 +100,7 @@ final class MapUpdate implements AutoCloseable {
     }
 
     private void compare(int part, int first, Leaf.Piece piece, byte[] chunk, BitSet equal) {
-        ByteBuffer now = ByteBuffer.wrap(read(part, List.of(new Span(first, piece.count()))));
+        ByteBuffer now = ByteBuffer.wrap(read(part, new Span(first, piece.count())));
         for (int i = 0; i < piece.count(); i++) {
             ByteBuffer stored =
                     ByteBuffer.wrap(chunk, (piece.index() + i) * Blocks.SIZE, Blocks.SIZE);
@@ -152,25 +154,29 @@ final class MapUpdate implements AutoCloseable {
 
     private void upload(Work work, List<Span> spans) {
         chunks.add(() -> {
-            byte[] compressed = store.form().compress(read(work.part, spans));
+            PackForm.Frame compressed = store.form().compress(read(work.part, spans));
             return () -> record(work, spans, packs.data(compressed));
         });
     }
 
     private byte[] read(int part, List<Span> spans) {
-        byte[] all = new byte[spans.stream().mapToInt(Span::count).sum() * Blocks.SIZE];
-        int to = 0;
-        for (Span span : spans) {
-            long offset = part * Leaf.BYTES + (long) span.first() * Blocks.SIZE;
-            int length =
-                    (int)
-                            Math.min(
-                                    (long) span.count() * Blocks.SIZE,
-                                    source.snapshot().sizeBytes() - offset);
-            System.arraycopy(reader.read(offset, length), 0, all, to, length);
-            to += span.count() * Blocks.SIZE;
+        if (spans.size() == 1) {
+            return read(part, spans.getFirst());
         }
-        return all;
+        ByteBuffer all =
+                ByteBuffer.allocate(spans.stream().mapToInt(Span::count).sum() * Blocks.SIZE);
+        spans.forEach(span -> all.put(read(part, span)));
+        return all.array();
+    }
+
+    /** Pads the volume's last block with zeros. */
+    private byte[] read(int part, Span span) {
+        long offset = part * Leaf.BYTES + (long) span.first() * Blocks.SIZE;
+        int length = span.count() * Blocks.SIZE;
+        int stored = (int) Math.min(length, source.snapshot().sizeBytes() - offset);
+        byte[] data = reader.read(offset, stored);
+        Objects.checkFromIndexSize(0, stored, data.length);
+        return stored == length ? data : Arrays.copyOf(data, length);
     }
 
     private void record(Work work, List<Span> spans, Place chunk) {

@@ -62,9 +62,9 @@ final class NewPacks implements AutoCloseable {
                 .toList();
     }
 
-    /** Adds blocks that {@link PackForm#compress} has compressed. */
-    Place data(byte[] compressed) {
-        return data.add(compressed);
+    /** Adds a frame of blocks. */
+    Place data(PackForm.Frame frame) {
+        return data.add(frame);
     }
 
     /** Whether the last call of {@link #data} filled a pack. */

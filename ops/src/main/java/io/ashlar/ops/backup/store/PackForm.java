@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import javax.crypto.AEADBadTagException;
@@ -34,6 +35,9 @@ final class PackForm {
     private static final int TAG_BITS = 128;
     private static final int CHECKSUM_BYTES = 4;
     private static final int MOST_RAW_BYTES = 1 << 30;
+
+    /** A frame that is compressed, but not yet sealed. */
+    record Frame(int rawBytes, ByteBuffer compressed) {}
 
     private final Compression compression;
     private final Optional<BackupKey> key;
@@ -72,9 +76,7 @@ final class PackForm {
 
     /** Encodes an object that consists of a header and one frame. */
     byte[] sealObject(String name, byte[] raw) {
-        byte[] header = saltedHeader();
-        byte[] frame = seal(header, name, HEADER_BYTES, compress(raw));
-        return ByteBuffer.allocate(header.length + frame.length).put(header).put(frame).array();
+        return seal(saltedHeader(), name, List.of(compress(raw)));
     }
 
     /**
@@ -86,33 +88,54 @@ final class PackForm {
         if (object.length < HEADER_BYTES) {
             throw new StorageException(ErrorCode.CORRUPT, name + " is truncated");
         }
-        byte[] frame = Arrays.copyOfRange(object, HEADER_BYTES, object.length);
-        return open(object, new Place(name, HEADER_BYTES, frame.length), frame);
+        int length = object.length - HEADER_BYTES;
+        return open(
+                object,
+                new Place(name, HEADER_BYTES, length),
+                ByteBuffer.wrap(object, HEADER_BYTES, length));
     }
 
     static boolean hasMagic(byte[] object) {
         return object.length >= Long.BYTES && ByteBuffer.wrap(object).getLong() == MAGIC;
     }
 
-    /**
-     * Compresses a frame. This is the slow step; unlike {@link #seal} it needs no offset, so it can
-     * run on any thread.
-     */
-    byte[] compress(byte[] raw) {
-        byte[] small = compression.compress(raw);
-        return ByteBuffer.allocate(4 + small.length).putInt(raw.length).put(small).array();
+    /** Compresses a frame. Thread-safe. */
+    Frame compress(byte[] raw) {
+        return new Frame(raw.length, compression.compress(raw));
     }
 
-    /** Encrypts a compressed frame for its offset in a pack, or adds its checksum. */
-    byte[] seal(byte[] header, String pack, int offset, byte[] compressed) {
-        if (key.isEmpty()) {
-            return ByteBuffer.allocate(compressed.length + CHECKSUM_BYTES)
-                    .put(compressed)
-                    .putInt(checksum(compressed, compressed.length))
-                    .array();
+    /** Returns the length that a frame has in its pack. */
+    int sealedBytes(Frame frame) {
+        return Integer.BYTES
+                + frame.compressed.remaining()
+                + (key.isEmpty() ? CHECKSUM_BYTES : TAG_BITS / Byte.SIZE);
+    }
+
+    /** Returns a pack, in which each frame is encrypted or has its checksum. Thread-safe. */
+    byte[] seal(byte[] header, String name, List<Frame> frames) {
+        ByteBuffer pack =
+                ByteBuffer.allocate(
+                        HEADER_BYTES + frames.stream().mapToInt(this::sealedBytes).sum());
+        pack.put(header);
+        for (Frame frame : frames) {
+            int offset = pack.position();
+            pack.putInt(frame.rawBytes).put(frame.compressed.duplicate());
+            ByteBuffer plain = pack.slice(offset, pack.position() - offset);
+            if (key.isEmpty()) {
+                pack.putInt(checksum(plain));
+            } else {
+                encrypt(header, name, plain, pack.position(offset), key.get());
+            }
         }
+        return pack.array();
+    }
+
+    private static void encrypt(
+            byte[] header, String name, ByteBuffer plain, ByteBuffer pack, BackupKey key) {
         try {
-            return cipher(Cipher.ENCRYPT_MODE, header, pack, offset, key.get()).doFinal(compressed);
+            var _ =
+                    cipher(Cipher.ENCRYPT_MODE, header, name, pack.position(), key)
+                            .doFinal(plain, pack);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("a JDK without AES-GCM", e);
         }
@@ -123,20 +146,20 @@ final class PackForm {
      *
      * @throws StorageException {@code CORRUPT} if it is damaged
      */
-    byte[] open(byte[] header, Place place, byte[] sealed) {
-        byte[] frame = unseal(header, place, sealed);
-        int size = frame.length < 4 ? -1 : ByteBuffer.wrap(frame).getInt();
+    byte[] open(byte[] header, Place place, ByteBuffer sealed) {
+        ByteBuffer frame = unseal(header, place, sealed.slice());
+        int size = frame.remaining() < Integer.BYTES ? -1 : frame.getInt();
         if (size < 0 || size > MOST_RAW_BYTES) {
             throw damaged(place);
         }
         try {
-            return compression.decompress(frame, 4, size);
+            return compression.decompress(frame, size);
         } catch (IllegalArgumentException e) {
             throw damaged(place, e);
         }
     }
 
-    private byte[] unseal(byte[] header, Place place, byte[] sealed) {
+    private ByteBuffer unseal(byte[] header, Place place, ByteBuffer sealed) {
         if (!hasMagic(header)) {
             throw damaged(place);
         }
@@ -146,15 +169,16 @@ final class PackForm {
                         ErrorCode.CORRUPT,
                         place.pack() + " is damaged, or was replaced by another object");
             }
-            int length = sealed.length - CHECKSUM_BYTES;
-            if (length < 0 || ByteBuffer.wrap(sealed).getInt(length) != checksum(sealed, length)) {
+            int length = sealed.limit() - CHECKSUM_BYTES;
+            if (length < 0 || sealed.getInt(length) != checksum(sealed.slice(0, length))) {
                 throw damaged(place);
             }
-            return Arrays.copyOf(sealed, length);
+            return sealed.limit(length);
         }
         try {
-            return cipher(Cipher.DECRYPT_MODE, header, place.pack(), place.offset(), key.get())
-                    .doFinal(sealed);
+            return ByteBuffer.wrap(
+                    cipher(Cipher.DECRYPT_MODE, header, place.pack(), place.offset(), key.get())
+                            .doFinal(sealed.array(), sealed.arrayOffset(), sealed.limit()));
         } catch (AEADBadTagException e) {
             throw damaged(place, e);
         } catch (GeneralSecurityException e) {
@@ -173,9 +197,9 @@ final class PackForm {
         return cipher;
     }
 
-    private static int checksum(byte[] bytes, int length) {
+    private static int checksum(ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
+        crc.update(bytes);
         return (int) crc.getValue();
     }
 

@@ -1,6 +1,7 @@
 package io.ashlar.ops.backup.store;
 
 import io.ashlar.common.error.StorageException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -132,7 +133,7 @@ final class PackReader implements AutoCloseable {
 
     private Optional<byte[]> open(Place place, Range range, byte[] fetched) {
         int from = place.offset() - range.offset;
-        byte[] sealed = Arrays.copyOfRange(fetched, from, from + place.length());
+        ByteBuffer sealed = ByteBuffer.wrap(fetched, from, place.length());
         return VolumeStore.unlessDamaged(
                 () -> store.form().open(store.header(place.pack()), place, sealed));
     }

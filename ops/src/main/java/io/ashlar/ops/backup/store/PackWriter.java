@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup.store;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +14,7 @@ final class PackWriter {
     private final String prefix;
     private final Ahead<Integer> uploads;
     private final Map<String, Integer> lengths = new HashMap<>();
-    private final List<byte[]> pending = new ArrayList<>();
+    private final List<PackForm.Frame> pending = new ArrayList<>();
     private String name = "";
     private int length;
 
@@ -29,17 +28,15 @@ final class PackWriter {
         this.uploads = uploads;
     }
 
-    /** Appends a frame that {@link PackForm#compress} returned, and returns its location. */
-    Place add(byte[] compressed) {
+    /** Appends a frame, and returns its location. */
+    Place add(PackForm.Frame frame) {
         if (isEmpty()) {
             name = store.packs() + prefix + "-" + lengths.size();
-            pending.add(store.form().header(name));
             length = PackForm.HEADER_BYTES;
         }
-        byte[] sealed = store.form().seal(pending.getFirst(), name, length, compressed);
-        Place place = new Place(name, length, sealed.length);
-        pending.add(sealed);
-        length += sealed.length;
+        Place place = new Place(name, length, store.form().sealedBytes(frame));
+        pending.add(frame);
+        length += place.length();
         lengths.put(name, length);
         if (length >= store.environment().packBytes()) {
             flush();
@@ -58,14 +55,15 @@ final class PackWriter {
             return;
         }
         String object = name;
-        ByteBuffer pack = ByteBuffer.allocate(length);
-        pending.forEach(pack::put);
+        List<PackForm.Frame> frames = new ArrayList<>(pending);
         pending.clear();
         uploads.add(
                 length,
                 () -> {
-                    store.objects().write(object, pack.array());
-                    return pack.capacity();
+                    byte[] pack = store.form().seal(store.form().header(object), object, frames);
+                    frames.clear(); // only the pack counts against the memory limit
+                    store.objects().write(object, pack);
+                    return pack.length;
                 });
     }
 

@@ -155,7 +155,7 @@ final class Repacking {
                 live.forEach((chunk, bits) -> {
                     if (old.contains(chunk.pack())) {
                         copying.add(() -> {
-                            byte[] compressed = compact(chunk, bits);
+                            PackForm.Frame compressed = compact(chunk, bits);
                             return () -> chunks.put(chunk, packs.data(compressed));
                         });
                     }
@@ -185,7 +185,7 @@ final class Repacking {
     }
 
     /** Reads a chunk, and returns a new compressed chunk that has only its live blocks. */
-    private byte[] compact(Place chunk, long live) {
+    private PackForm.Frame compact(Place chunk, long live) {
         byte[] all = store.frame(chunk);
         byte[] kept = new byte[Long.bitCount(live) * Blocks.SIZE];
         int to = 0;

@@ -5,6 +5,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ObjectNames;
 import io.ashlar.common.objects.Compression;
 import io.ashlar.common.objects.ObjectStore;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -187,7 +188,8 @@ final class VolumeStore {
                 return form.open(
                         header(place.pack()),
                         place,
-                        objects.read(place.pack(), place.offset(), place.length()));
+                        ByteBuffer.wrap(
+                                objects.read(place.pack(), place.offset(), place.length())));
             } catch (StorageException e) {
                 headers.remove(place.pack());
                 if (!isDamage(e)) {

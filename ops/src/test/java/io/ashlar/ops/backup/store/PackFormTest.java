@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.ashlar.common.error.ErrorCode;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +29,12 @@ class PackFormTest {
     }
 
     private static void damaged(PackForm form, byte[] header, Place place, byte[] sealed) {
-        assertFails(ErrorCode.CORRUPT, () -> form.open(header, place, sealed));
+        assertFails(ErrorCode.CORRUPT, () -> form.open(header, place, ByteBuffer.wrap(sealed)));
+    }
+
+    private static byte[] sealed(PackForm form, byte[] header) {
+        byte[] pack = form.seal(header, "db/packs/1", List.of(form.compress(TEXT)));
+        return Arrays.copyOfRange(pack, PackForm.HEADER_BYTES, pack.length);
     }
 
     @ParameterizedTest
@@ -34,9 +42,9 @@ class PackFormTest {
     void everyDamageIsSeen(String secret) {
         PackForm form = form(secret);
         byte[] header = form.header("db/packs/1");
-        byte[] sealed = form.seal(header, "db/packs/1", 40, form.compress(TEXT));
+        byte[] sealed = sealed(form, header);
         Place place = new Place("db/packs/1", 40, sealed.length);
-        assertArrayEquals(TEXT, form.open(header, place, sealed));
+        assertArrayEquals(TEXT, form.open(header, place, ByteBuffer.wrap(sealed)));
         for (int i = 0; i < sealed.length; i++) {
             byte[] other = sealed.clone();
             other[i] ^= 4;
@@ -51,7 +59,7 @@ class PackFormTest {
     void anEncryptedFrameCannotStandElsewhere(String pack) {
         PackForm form = form("a secret");
         byte[] header = form.header("db/packs/1");
-        byte[] sealed = form.seal(header, "db/packs/1", 40, form.compress(TEXT));
+        byte[] sealed = sealed(form, header);
         damaged(form, header, new Place(pack, 41, sealed.length), sealed);
         damaged(form("another"), header, new Place("db/packs/1", 40, sealed.length), sealed);
         assertFalse(new String(sealed, StandardCharsets.ISO_8859_1).contains("many"));
@@ -61,10 +69,10 @@ class PackFormTest {
     void anUnencryptedPackIsValidOnlyUnderItsNameUnlessAnEarlierReleaseWroteIt() {
         PackForm form = form("");
         byte[] header = form.header("db/packs/1");
-        byte[] sealed = form.seal(header, "db/packs/1", 40, form.compress(TEXT));
+        byte[] sealed = sealed(form, header);
         Place elsewhere = new Place("db/packs/2", 40, sealed.length);
         damaged(form, header, elsewhere, sealed);
         byte[] salted = form("a secret").header("db/packs/1");
-        assertArrayEquals(TEXT, form.open(salted, elsewhere, sealed));
+        assertArrayEquals(TEXT, form.open(salted, elsewhere, ByteBuffer.wrap(sealed)));
     }
 }

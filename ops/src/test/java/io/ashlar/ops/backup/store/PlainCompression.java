@@ -1,21 +1,23 @@
 package io.ashlar.ops.backup.store;
 
 import io.ashlar.common.objects.Compression;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 
 /** Leaves bytes as they are. */
 final class PlainCompression implements Compression {
 
     @Override
-    public byte[] compress(byte[] bytes) {
-        return bytes.clone();
+    public ByteBuffer compress(byte[] bytes) {
+        return ByteBuffer.wrap(bytes.clone());
     }
 
     @Override
-    public byte[] decompress(byte[] compressed, int from, int size) {
-        if (compressed.length - from != size) {
+    public byte[] decompress(ByteBuffer compressed, int size) {
+        if (compressed.remaining() != size) {
             throw new IllegalArgumentException("of another size");
         }
-        return Arrays.copyOfRange(compressed, from, compressed.length);
+        byte[] bytes = new byte[size];
+        compressed.get(bytes);
+        return bytes;
     }
 }
