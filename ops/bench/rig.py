@@ -6,7 +6,7 @@ import os
 import pathlib
 import subprocess
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
 OPS = pathlib.Path(__file__).resolve().parents[1]
@@ -54,19 +54,9 @@ def nbd(uri: str) -> list[str]:
     return ["--ioengine=nbd", "--thread", f"--uri={uri}"]
 
 
-def use_certificates(tls: str, home: pathlib.Path) -> None:
-    """fio finds certificates only in ~/.pki/libnbd, and only if it does not run as root."""
-    (home / ".pki").mkdir()
-    (home / ".pki/libnbd").symlink_to(tls)
-    wrapper = home / "fio"
-    wrapper.write_text('#!/bin/sh\nHOME=${0%/*} PATH=${PATH#*:} exec unshare --map-user=1 fio "$@"')
-    wrapper.chmod(0o755)
-    os.environ["PATH"] = f"{home}:{os.environ['PATH']}"
-
-
-def fio(*options: str) -> dict[str, float]:
+def fio(*options: str, prefix: Sequence[str] = ()) -> dict[str, float]:
     """Runs fio. Counts cover reads and writes; latencies are for the more frequent of the two."""
-    text = output_of("fio", "--name=load", *options, "--randrepeat=0",
+    text = output_of(*prefix, "fio", "--name=load", *options, "--randrepeat=0",
                      "--norandommap", "--refill_buffers",
                      "--output-format=json")
     # With --output-format=json fio still prints a line before the JSON.
@@ -81,7 +71,10 @@ def fio(*options: str) -> dict[str, float]:
 
 
 class Cluster(contextlib.ExitStack):
-    """A context manager that runs six processes of the build in the directory `ops`."""
+    """A context manager that runs six processes of the build in the directory `ops`.
+
+    `prefix` goes before the command of a program that uses libnbd, and gives it the certificates.
+    """
 
     def __init__(self, directory: pathlib.Path, *options: str,
                  ops: pathlib.Path = OPS) -> None:
@@ -90,6 +83,12 @@ class Cluster(contextlib.ExitStack):
         self.control("start", *options)
         self.callback(self.control, "stop")
         self.env = json.loads(self.control("env"))
+        self.prefix: list[str] = []
+        if "tls" in self.env:
+            # libnbd looks in ~/.pki/libnbd, but only if the program does not run as root.
+            (directory / ".pki").mkdir()
+            (directory / ".pki/libnbd").symlink_to(self.env["tls"])
+            self.prefix = ["env", f"HOME={directory}", "unshare", "--map-user=1"]
 
     def control(self, *words: str) -> str:
         return output_of(self.ops / "local-cluster", *words,
@@ -98,20 +97,21 @@ class Cluster(contextlib.ExitStack):
     def ashlar(self, *words: object) -> Any:
         return json.loads(output_of(
             self.ops / "bin/ashlar", "--metadata", self.env["metadata"],
-            "-o", "json", *words))
+            *(["--tls", self.env["tls"]] if self.prefix else []), "-o", "json", *words))
 
     def uri(self, volume: str, server: str = "server-1") -> str:
-        return f"{self.env['nbd'][server]}/{volume}"
+        address = self.env["nbd"][server].partition("://")[2]
+        return f"{'nbds' if self.prefix else 'nbd'}://{address}/{volume}"
 
     def create(self, volume: str, size: int, *options: str) -> None:
         """Creates a volume and keeps it attached, so that server-1 stays its coordinator."""
         self.ashlar("volume", "create", volume, "--size", size, *options)
-        self.enter_context(attached(self.uri(volume)))
+        self.enter_context(attached(self.uri(volume), self.prefix))
 
 
 @contextlib.contextmanager
-def attached(uri: str) -> Iterator[None]:
-    with subprocess.Popen(["/usr/bin/python3", "-c", IDLE_CLIENT, uri],
+def attached(uri: str, prefix: Sequence[str] = ()) -> Iterator[None]:
+    with subprocess.Popen([*prefix, "/usr/bin/python3", "-c", IDLE_CLIENT, uri],
                           stdin=subprocess.PIPE,
                           stdout=subprocess.PIPE) as client:
         if not (client.stdout and client.stdout.readline()):

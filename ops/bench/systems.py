@@ -53,6 +53,7 @@ class System:
     pids: list[int]
     cached_files: list[pathlib.Path]
     targets: dict[tuple[int, int], Options] = dataclasses.field(default_factory=dict)
+    prefix: Sequence[str] = ()  # see Cluster
 
     def fio(self, jobs: Sequence[Job], *common: str, seed: int = 1) -> list[Any]:
         """Runs the jobs together. The same seed gives the same requests on every system."""
@@ -63,7 +64,7 @@ class System:
             lines += [f"[job-{number}]", *self.targets[one.volume, one.hops], *one.lines()]
         file = self.directory / "job.fio"
         file.write_text("\n".join(lines) + "\n")
-        text = output_of("fio", "--output-format=json", file)
+        text = output_of(*self.prefix, "fio", "--output-format=json", file)
         return list(json.loads(text[text.index("{"):])["jobs"])
 
     def for_cached_files(self, action: Callable[[int], None]) -> None:
@@ -127,7 +128,8 @@ class Ashlar(Cluster):
 
     def system(self, name: str) -> System:
         logs = [pathlib.Path(paths[0]) / "log" for paths in self.env["devices"].values()]
-        return System(name, self.directory, list(self.env["pids"].values()), logs)
+        return System(name, self.directory, list(self.env["pids"].values()), logs,
+                      prefix=self.prefix)
 
     def volume_uri(self, volume: int, hops: int = 0) -> str:
         return self.uri(f"volume-{volume}", f"server-{(volume + hops) % COPIES + 1}")
@@ -138,7 +140,7 @@ class Ashlar(Cluster):
 
     def attach(self, system: System, volume: int, size: int, *options: str) -> None:
         """Keeps a volume at its coordinator, and makes it a target with these options of fio."""
-        self.enter_context(attached(self.volume_uri(volume)))
+        self.enter_context(attached(self.volume_uri(volume), self.prefix))
         for hops in (0, 1):
             system.targets[volume, hops] = nbd(self.volume_uri(volume, hops), size, *options)
 

@@ -13,6 +13,7 @@ SMALL_VOLUMES, SMALL_BYTES = 16, 32 * MIB
 SPARSE_BYTES = 32 * GIB
 CLONE_DEPTH = 3
 COMPRESSION_SECONDS = 120
+IDLE_SECONDS = 10  # until a device defragments at full speed
 
 
 @dataclasses.dataclass(frozen=True)
@@ -39,7 +40,23 @@ class Layout:
             cluster.add_volume(system, volume, self.volume_bytes(size))
         system.fio([Job("write", MIB, 4, volume=volume) for volume in range(self.volumes)])
         if self.overwritten:
-            system.fio([Job("randwrite", BLOCK, 32)])
+            system.fio([Job("randwrite", BLOCK, 32, volume=n) for n in range(self.volumes)])
+
+    def take_snapshots(self, cluster: Ashlar) -> None:
+        if not self.fullness:  # otherwise the overwrites would fill the devices
+            cluster.ashlar("snapshot", "create", *(f"volume-{n}@s" for n in range(self.volumes)))
+
+
+@dataclasses.dataclass(frozen=True)
+class Scanned(Layout):
+    """A volume that was written at random, read once in order, and then left idle."""
+
+    overwritten: bool = True
+
+    def write(self, cluster: Ashlar, system: System, size: int) -> None:
+        super().write(cluster, system, size)
+        system.fio([Job("read", MIB, 8)])
+        time.sleep(IDLE_SECONDS + size / (64 * MIB))
 
 
 @dataclasses.dataclass(frozen=True)
@@ -58,8 +75,9 @@ class Sparse(Layout):
 
     def write(self, cluster: Ashlar, system: System, size: int) -> None:
         cluster.add_volume(system, 0, SPARSE_BYTES, "blockalign=1m")
-        output_of("qemu-io", "-f", "raw", cluster.volume_uri(0),
-                  *(f"-cwrite -z {i}G 1G" for i in range(SPARSE_BYTES // GIB)))
+        output_of(*cluster.prefix, "/usr/bin/python3", "-m", "nbd", "-u", cluster.volume_uri(0),
+                  *(f"-ch.zero({GIB}, {at}, nbd.CMD_FLAG_NO_HOLE)"
+                    for at in range(0, SPARSE_BYTES, GIB)))
         system.fio([Job("write:1020k", BLOCK, 32)], f"io_size={SPARSE_BYTES // 256}")
 
 
@@ -116,7 +134,7 @@ def greedy(volume: int) -> Job:
     return Job("write", 128 * KIB, 128, volume=volume)
 
 
-FRAGMENTED, MANY = Layout(overwritten=True), Layout(SMALL_VOLUMES)
+FRAGMENTED, MANY = Layout(overwritten=True), Layout(SMALL_VOLUMES, overwritten=True)
 LARGE_SERVER, FEW_MAPS = Sparse(memory_gib=8), Sparse(memory_gib=2)
 LONG_READER = [Job("read", MIB, 8)]
 READER, DEEP_READER = [Job("randread", BLOCK, 1)], [Job("randread", BLOCK, 32)]
@@ -130,6 +148,7 @@ WORKLOADS = {
         "the same with 128 KiB, at depth 1", Layout(), [Job("read", 128 * KIB, 1)]),
     "fragmented-read": Workload(
         "1 MiB reads, depth 8, of a volume that was written at random", FRAGMENTED, LONG_READER),
+    "rescanned-read": Workload("the same after one scan and a pause", Scanned(), LONG_READER),
     "random-read-1": Workload("4 KiB random reads, depth 1", FRAGMENTED, READER),
     "random-read-32": Workload("4 KiB random reads, depth 32", FRAGMENTED, DEEP_READER),
     "cached-read-32": Workload(
@@ -143,7 +162,7 @@ WORKLOADS = {
     "write-64k": Workload(
         "64 KiB random writes, depth 8", FRAGMENTED, [Job("randwrite", 64 * KIB, 8)], cached=True),
     "write-1m": Workload(
-        "1 MiB sequential writes, depth 8", Layout(), [Job("write", MIB, 8)], cached=True),
+        "1 MiB sequential writes, depth 8", FRAGMENTED, [Job("write", MIB, 8)], cached=True),
     "compressed-read-32": Workload(
         "random-read-32 of a compressed volume", Compressed(), DEEP_READER),
     "compressed-read-1m": Workload("the same for sequential-read", Compressed(), LONG_READER),
