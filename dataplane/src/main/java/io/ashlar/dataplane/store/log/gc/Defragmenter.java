@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +57,7 @@ public final class Defragmenter {
     private int idleSeconds;
     private long requestedBytes;
     private long allowedBytes;
-    private volatile long rewrittenBytes;
+    private final AtomicLong rewrittenBytes = new AtomicLong();
 
     public Defragmenter(
             Device device,
@@ -75,7 +76,7 @@ public final class Defragmenter {
 
     /** Returns the block data that has been rewritten. Thread-safe. */
     public long rewrittenBytes() {
-        return rewrittenBytes;
+        return rewrittenBytes.get();
     }
 
     /** Starts no more work, because the device is closing. */
@@ -178,7 +179,7 @@ public final class Defragmenter {
             return 0;
         }
         long bytes = ended.append(tail, appender);
-        rewrittenBytes += bytes;
+        rewrittenBytes.addAndGet(bytes);
         return bytes;
     }
 }
