@@ -4,7 +4,6 @@ import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
 import io.ashlar.common.objects.Compression;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /**
  * Compresses backup data with Zstandard at its default level. If a sample does not shrink, it uses
@@ -32,7 +31,7 @@ public final class ZstdCompression implements Compression {
         ByteBuffer frame = compress(bytes, mayShrink(bytes) ? DEFAULT_LEVEL : FAST_LEVEL);
         // Callers count only the frame's length against their memory limits.
         return frame.limit() < frame.capacity() * MAX_RATIO
-                ? ByteBuffer.wrap(Arrays.copyOf(frame.array(), frame.limit()))
+                ? ByteBuffer.allocate(frame.limit()).put(frame).flip()
                 : frame;
     }
 
