@@ -6,7 +6,8 @@ import os
 import pathlib
 import subprocess
 import sys
-from collections.abc import Iterable, Iterator, Sequence
+import time
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
 OPS = pathlib.Path(__file__).resolve().parents[1]
@@ -21,6 +22,12 @@ def output_of(*command: object) -> str:
     if done.returncode:
         sys.exit(f"bench: '{' '.join(words)}' ended with {done.returncode}")
     return done.stdout
+
+
+def timed(run: Callable[..., object], *words: object) -> float:
+    began = time.monotonic()
+    run(*words)
+    return time.monotonic() - began
 
 
 def stat_of(pid: int) -> list[str]:
