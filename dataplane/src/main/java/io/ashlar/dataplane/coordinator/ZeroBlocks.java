@@ -2,6 +2,9 @@ package io.ashlar.dataplane.coordinator;
 
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Blocks;
+import io.ashlar.common.block.Checksum;
+import io.ashlar.common.block.Payload;
+import io.ashlar.common.crypt.BlockCipher;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -45,6 +48,23 @@ public final class ZeroBlocks {
             start = end + 1;
         }
         return runs;
+    }
+
+    /**
+     * Returns blocks as a volume stores them. Runs of zeros are not encrypted, and so not stored.
+     */
+    public static Payload sealed(BlockCipher cipher, long first, Payload plain) {
+        if (cipher.equals(BlockCipher.NONE)) {
+            return plain;
+        }
+        Payload sealed = cipher.seal(first, plain.bytes());
+        for (BlockRange run : in(plain.bytes())) {
+            int from = (int) run.first();
+            int to = (int) run.end();
+            Arrays.fill(sealed.bytes(), from << Blocks.SHIFT, to << Blocks.SHIFT, (byte) 0);
+            Arrays.fill(sealed.checksums(), from, to, Checksum.ZERO_BLOCK);
+        }
+        return sealed;
     }
 
     private static boolean isZero(byte[] data, int block) {

@@ -5,10 +5,10 @@ package io.ashlar.dataplane.front;
  * another volume is busy, reads and writes that exceed the volume's {@link CongestionWindow} wait
  * in their connections. A volume that is the only busy one has no limit.
  *
- * <p>There is one instance for each connection, confined to its loop. A connection may always have
- * one request in flight, so it never has to wait for another connection's requests to complete. If
- * all its requests hang, they no longer count towards the window, so that the client can still use
- * other extents.
+ * <p>There is one instance for each connection, confined to its loop. Except in a short pause
+ * ({@link DutyCycle}), a connection may always have one request in flight, so it never has to wait
+ * for another connection's requests to complete. If all its requests hang, they no longer count
+ * towards the window, so that the client can still use other extents.
  *
  * <p>A request is described by {@code dataBytes}: the length of a read or write, and otherwise 0.
  */
@@ -51,6 +51,9 @@ public final class FairShare {
 
     /** Returns whether a request may start. If not, the connection is woken later. */
     public boolean admits(long dataBytes) {
+        if (weight(dataBytes) > 0 && load.pauses(wake)) {
+            return false;
+        }
         refused = own > 0 && weight(dataBytes) > 0 && !load.admits();
         if (refused && !checkScheduled) {
             scheduleCheck();
@@ -80,7 +83,7 @@ public final class FairShare {
         }
         own -= weight;
         completions++;
-        load.ended(weight, startNanos, nowNanos);
+        load.ended(weight, startNanos, nowNanos, timer);
         if (refused) {
             wake.run();
         }

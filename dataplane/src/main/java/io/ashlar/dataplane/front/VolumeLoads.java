@@ -3,7 +3,10 @@ package io.ashlar.dataplane.front;
 import io.ashlar.dataplane.volume.VolumeActivity;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 
 /** Holds the {@link Load} of each volume that has clients on this server. Thread-safe. */
@@ -45,14 +48,20 @@ public final class VolumeLoads {
     }
 
     /**
-     * The bytes in flight on all connections of one volume, and the {@link CongestionWindow} that
-     * limits them while another volume is busy. Confined to the volume's loop.
+     * The bytes in flight on all connections of one volume, and the {@link CongestionWindow} and
+     * {@link DutyCycle} that limit them while another volume is busy. Confined to the volume's
+     * loop.
      */
     public final class Load {
 
         private final Key key;
         private final VolumeActivity.Reporter reporter = activity.reporter();
         private final CongestionWindow window = new CongestionWindow();
+        private final DutyCycle cycle = new DutyCycle(activity::shortRequests);
+
+        /** The connections that wait for the end of a pause. */
+        private final Set<Runnable> paused = new LinkedHashSet<>();
+
         private int connections;
         private long bytes;
 
@@ -61,22 +70,47 @@ public final class VolumeLoads {
         }
 
         boolean admits() {
-            return !reporter.othersBusy() || window.admits(bytes);
+            if (!reporter.othersBusy() || window.admits(bytes)) {
+                return true;
+            }
+            cycle.refused();
+            return false;
+        }
+
+        /** Returns whether the volume pauses. If so, {@code wake} runs at the end of the pause. */
+        boolean pauses(Runnable wake) {
+            if (cycle.isPaused()) {
+                paused.add(wake);
+            }
+            return cycle.isPaused();
+        }
+
+        private void resume(long nowNanos) {
+            cycle.resume(nowNanos);
+            List<Runnable> waiting = List.copyOf(paused);
+            paused.clear();
+            waiting.forEach(Runnable::run);
         }
 
         void begun(long weight, long nowNanos) {
             bytes += weight;
+            cycle.begun(weight, nowNanos);
             boolean wasLimited = reporter.othersBusy();
-            reporter.markBusy(key.name, nowNanos);
+            reporter.markBusy(key.name, weight, nowNanos);
             if (reporter.othersBusy() && !wasLimited) {
                 window.resume(nowNanos);
+                cycle.restart(nowNanos);
             }
         }
 
-        void ended(long weight, long startNanos, long nowNanos) {
+        void ended(long weight, long startNanos, long nowNanos, FairShare.Timer timer) {
             bytes -= weight;
             if (reporter.othersBusy()) {
                 window.ended(weight, startNanos, nowNanos);
+                long pause = cycle.ended(weight, nowNanos - startNanos, bytes == 0, nowNanos);
+                if (pause > 0) {
+                    timer.schedule(() -> resume(nowNanos + pause), pause);
+                }
             }
         }
 

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.volume;
 
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,11 @@ public final class VolumeActivity {
     /** The minimum interval between two reports, so that requests rarely take the shared lock. */
     private static final long REPORT_NANOS = 10_000_000;
 
+    /** Requests up to this size are those whose clients wait for each one. */
+    public static final long SHORT_BYTES = 16 << 10;
+
+    private final LongAdder shortRequests = new LongAdder();
+
     private record Activity(String volume, long nanos) {}
 
     private @Nullable Activity newest;
@@ -24,6 +30,11 @@ public final class VolumeActivity {
 
     /** Creates a tracker in which no volume is busy. */
     public VolumeActivity() {}
+
+    /** Returns the number of short requests of all volumes so far. */
+    public long shortRequests() {
+        return shortRequests.sum();
+    }
 
     /** Returns a new reporter, for use on one thread. */
     public Reporter reporter() {
@@ -48,7 +59,10 @@ public final class VolumeActivity {
         private Reporter() {}
 
         /** Records a request, at a time from {@link System#nanoTime}. */
-        public void markBusy(String volume, long nowNanos) {
+        public void markBusy(String volume, long bytes, long nowNanos) {
+            if (bytes <= SHORT_BYTES) {
+                shortRequests.increment();
+            }
             if (reported == null || nowNanos - reported.nanos >= REPORT_NANOS) {
                 reported = new Activity(volume, nowNanos);
                 othersBusy = busy(reported);

@@ -95,7 +95,7 @@ final class CongestionWindowTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 6})
+    @ValueSource(ints = {2, 6})
     void greedyVolumesLeaveAShortQueueAndShareAllThroughput(int count) {
         QueueModel model = new QueueModel(DISK);
         Client writer = model.add("writer", WRITER);
@@ -108,12 +108,43 @@ final class CongestionWindowTest {
 
         // A request of 128 KiB takes 0.9 ms. Several volumes may raise the queue to the highest
         // target, or to four requests each.
-        double longestMillis = count == 1 ? 3.6 : Math.max(11, count * 3.7);
+        double longestMillis = Math.max(11, count * 3.7);
         assertAtLeast(1000 / longestMillis, model.rate(writer::requests, 5 * SECOND));
         double share = throughput(DISK, GREEDY, false) / count;
         for (Client one : greedy) {
-            assertAtLeast((count == 1 ? 0.9 : 0.7) * share, model.rate(one::bytes, 5 * SECOND));
+            assertAtLeast(0.7 * share, model.rate(one::bytes, 5 * SECOND));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {128 * KIB, MIB})
+    void aVolumeThatWouldStarveAWriterPausesForAThirdOfTheTime(int bytes) {
+        Workload workload = new Workload(128, _ -> bytes);
+        QueueModel model = new QueueModel(DISK);
+        Client writer = model.add("writer", WRITER);
+        double alone = model.rate(writer::requests, SECOND);
+        Client greedy = model.add("greedy", workload);
+        model.run(2 * SECOND);
+
+        assertAtLeast(0.25 * alone, model.rate(writer::requests, 5 * SECOND));
+        assertAtLeast(
+                0.55 * throughput(DISK, workload, false), model.rate(greedy::bytes, 5 * SECOND));
+
+        writer.limitIops(5);
+        model.run(SECOND);
+        assertAtLeast(
+                0.9 * throughput(DISK, workload, false), model.rate(greedy::bytes, 5 * SECOND));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {50, 200, 100_000})
+    void aVolumeDoesNotPauseForANeighbourThatGetsWhatItAsksFor(int iops) {
+        QueueModel model = new QueueModel(NVME);
+        model.add("writer", WRITER).limitIops(iops);
+        Client greedy = model.add("greedy", GREEDY);
+        model.run(2 * SECOND);
+
+        assertAtLeast(0.9 * throughput(NVME, GREEDY, false), model.rate(greedy::bytes, 5 * SECOND));
     }
 
     @Test

@@ -50,7 +50,7 @@ final class FairShareTest {
     @Test
     void aVolumeWithoutBusyNeighboursHasNoBound() {
         connect("idle").begun(WRITE, 0);
-        activity.reporter().markBusy("greedy", 2 * SECOND);
+        activity.reporter().markBusy("greedy", WRITE, 2 * SECOND);
 
         assertEquals(ALL, admitted(connect("greedy"), WRITE, 2 * SECOND));
         assertEquals(ALL, admitted(connect("greedy"), WRITE, 2 * SECOND + 20 * MILLI));

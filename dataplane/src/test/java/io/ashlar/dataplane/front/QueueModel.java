@@ -57,7 +57,7 @@ final class QueueModel {
 
     /** Adds a volume that is always busy, but causes no load. */
     void addLightNeighbour() {
-        activity.reporter().markBusy("light", now);
+        activity.reporter().markBusy("light", 4096, now);
         after(100 * MILLI, this::addLightNeighbour);
     }
 

@@ -55,7 +55,7 @@ final class DeferredRequestsTest {
     @Timeout(60)
     void deferredRequestsBeginIfThoseInFlightHang() throws Exception {
         VolumeActivity activity = new VolumeActivity();
-        activity.reporter().markBusy("n", System.nanoTime() + Duration.ofHours(1).toNanos());
+        activity.reporter().markBusy("n", 0, System.nanoTime() + Duration.ofHours(1).toNanos());
         try (TestServer server =
                 TestServer.sharing(directory, new VolumeLoads(activity, Duration.ofMillis(1)))) {
             var volume = server.directory.add("v", 64 << 20);

@@ -85,7 +85,7 @@ final class MirrorActivityTest {
                     .get();
 
             VolumeActivity.Reporter reporter = devices.activity().reporter();
-            reporter.markBusy(volume, before);
+            reporter.markBusy(volume, 0, before);
             return reporter.othersBusy();
         } finally {
             loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.simulation;
 
+import io.ashlar.common.crypt.BlockCipher;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -110,7 +111,7 @@ final class FrontEnd implements LeasePort {
     }
 
     @Override
-    public OriginSource open(Origin origin) {
+    public OriginSource open(Origin origin, BlockCipher cipher) {
         return new ModelOrigin(process, origin);
     }
 
