@@ -1,8 +1,6 @@
 package io.ashlar.dataplane.lease;
 
-import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Blocks;
-import io.ashlar.common.block.Checksum;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.crypt.BlockCipher;
 import io.ashlar.common.error.ErrorCode;
@@ -16,7 +14,6 @@ import io.ashlar.dataplane.volume.Reply;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -126,22 +123,9 @@ final class ExternalOrigin implements OriginSource {
                 reply);
     }
 
-    /**
-     * Returns blocks as the volume stores them. Runs of zeros are not encrypted, and so not stored.
-     */
     private Payload sealed(SourceReply.Data data, long first, int count) {
-        Payload plain = data.blocks().slice((int) (first - data.first()), count);
-        if (cipher.equals(BlockCipher.NONE)) {
-            return plain;
-        }
-        Payload sealed = cipher.seal(first, plain.bytes());
-        for (BlockRange run : ZeroBlocks.in(plain.bytes())) {
-            int from = (int) run.first();
-            int to = (int) run.end();
-            Arrays.fill(sealed.bytes(), from << Blocks.SHIFT, to << Blocks.SHIFT, (byte) 0);
-            Arrays.fill(sealed.checksums(), from, to, Checksum.ZERO_BLOCK);
-        }
-        return sealed;
+        return ZeroBlocks.sealed(
+                cipher, first, data.blocks().slice((int) (first - data.first()), count));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.lease;
 
+import io.ashlar.common.crypt.BlockCipher;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.coordinator.Liveness;
 import io.ashlar.dataplane.forward.Forwarder;
@@ -28,6 +29,6 @@ public interface LeasePort extends Forwarder.Wire {
     /** Sends to a mirror on any server, in order. The message is dropped if the link is down. */
     void send(ServerId server, ToMirror message);
 
-    /** Opens a clone's origin snapshot for reading. */
-    OriginSource open(Origin origin);
+    /** Opens a clone's origin snapshot, whose blocks it returns as that cipher stores them. */
+    OriginSource open(Origin origin, BlockCipher cipher);
 }

@@ -157,7 +157,7 @@ public final class ServedEpoch {
                                         cipher, row.sizeBytes(), context::now, this::storeFetched));
         cloneParent =
                 external.map(OriginSource.class::cast)
-                        .or(() -> row.origin().map(context.port()::open))
+                        .or(() -> row.origin().map(from -> context.port().open(from, cipher)))
                         .map(CloneParent::new);
         cloneParent.ifPresent(parent -> parent.replanned(view));
         coordinator =

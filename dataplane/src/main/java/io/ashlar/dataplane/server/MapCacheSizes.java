@@ -19,7 +19,7 @@ public record MapCacheSizes(long pageBytes, long locationBytes) {
 
     // Each page in memory also has objects on the heap.
     private static final int PAGE_BYTES_PER_HEAP_BYTE = 40;
-    private static final int LOCATION_BYTES_PER_HEAP_BYTE = 54;
+    private static final int LOCATION_BYTES_PER_HEAP_BYTE = 62;
 
     /** Those objects may fill at most half of the heap. */
     private static final int HEAP_DIVISOR = 2;

@@ -21,7 +21,7 @@ public final class ServerSizing {
     private static final int SIXTEENTHS_WITH_LOCATIONS = 5;
 
     /** The objects of the pages of locations then fill less than a quarter of the heap. */
-    private static final int LOCATION_BYTES_PER_HEAP_BYTE = 13;
+    private static final int LOCATION_BYTES_PER_HEAP_BYTE = 15;
 
     /** What a server needs besides its heap, its direct buffers and its caches. */
     private static final long RUNTIME_BYTES = 256L << 20;

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.shard;
 
+import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
@@ -152,10 +153,18 @@ public final class MirrorHost {
      * appear to compete with its origin.
      */
     private static void reportActivity(Hosted hosted, MirrorRequest request) {
-        if (request instanceof MirrorRequest.Write || request instanceof MirrorRequest.Read) {
+        long blocks =
+                switch (request) {
+                    case MirrorRequest.Write write -> write.record().change().range().count();
+                    case MirrorRequest.Read read -> read.range().count();
+                    default -> -1;
+                };
+        if (blocks >= 0) {
             hosted.mirror()
                     .volumeName()
-                    .ifPresent(name -> hosted.activity().markBusy(name, System.nanoTime()));
+                    .ifPresent(name ->
+                            hosted.activity()
+                                    .markBusy(name, blocks << Blocks.SHIFT, System.nanoTime()));
         }
     }
 

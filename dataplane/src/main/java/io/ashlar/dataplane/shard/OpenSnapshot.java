@@ -40,7 +40,7 @@ final class OpenSnapshot implements AttachedVolume {
         BlockCipher cipher = shard.local().cipher(view.volume()); // first, because it may throw
         this.info = EarlierSnapshots.export(view, snapshot);
         this.loop = shard.loop();
-        this.blocks = new SnapshotBlocks(shard, view, snapshot);
+        this.blocks = new SnapshotBlocks(shard, view, snapshot, cipher);
         this.bytes = new SnapshotAccess(blocks.source(), cipher);
         this.marks = (since, reply) -> EarlierSnapshots.mark(shard, view, snapshot, since, reply);
         this.closed = closed;

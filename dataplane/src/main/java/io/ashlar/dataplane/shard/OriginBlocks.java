@@ -1,8 +1,10 @@
 package io.ashlar.dataplane.shard;
 
 import io.ashlar.common.block.Payload;
+import io.ashlar.common.crypt.BlockCipher;
 import io.ashlar.common.time.Backoff;
 import io.ashlar.dataplane.coordinator.BlockSource;
+import io.ashlar.dataplane.coordinator.ZeroBlocks;
 import io.ashlar.dataplane.journal.BlockRuns;
 import io.ashlar.dataplane.lease.OriginSource;
 import io.ashlar.dataplane.volume.Reply;
@@ -28,12 +30,18 @@ final class OriginBlocks implements OriginSource {
 
     private final Shard shard;
     private final Origin origin;
+    private final BlockCipher cipher;
+
+    /** Whether the clone is encrypted and its parent is not, so that reads encrypt the blocks. */
+    private boolean encrypts;
+
     private List<Consumer<BlockSource>> waiting = new ArrayList<>();
     private @Nullable SnapshotBlocks blocks;
     private boolean closed;
     private boolean retryScheduled;
 
-    OriginBlocks(Shard shard, Origin origin) {
+    OriginBlocks(Shard shard, Origin origin, BlockCipher cipher) {
+        this.cipher = cipher;
         this.shard = shard;
         this.origin = origin;
         look();
@@ -70,7 +78,9 @@ final class OriginBlocks implements OriginSource {
         if (closed || blocks != null) {
             return;
         }
-        SnapshotBlocks opened = new SnapshotBlocks(shard, view, snapshot);
+        encrypts = !cipher.equals(BlockCipher.NONE) && view.volume().policy().key().isEmpty();
+        SnapshotBlocks opened =
+                new SnapshotBlocks(shard, view, snapshot, encrypts ? BlockCipher.NONE : cipher);
         blocks = opened;
         List<Consumer<BlockSource>> ready = waiting;
         waiting = new ArrayList<>();
@@ -115,7 +125,16 @@ final class OriginBlocks implements OriginSource {
 
     @Override
     public void read(long first, int count, Reply<Payload> reply) {
-        whenFound(from -> from.read(first, count, reply));
+        whenFound(from ->
+                from.read(
+                        first,
+                        count,
+                        encrypts
+                                ? Reply.then(
+                                        plain ->
+                                                reply.done(ZeroBlocks.sealed(cipher, first, plain)),
+                                        reply)
+                                : reply));
     }
 
     @Override

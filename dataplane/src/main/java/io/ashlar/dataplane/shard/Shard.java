@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.shard;
 
+import io.ashlar.common.crypt.BlockCipher;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.coordinator.Liveness;
@@ -217,8 +218,8 @@ public final class Shard implements AutoCloseable {
         }
 
         @Override
-        public OriginSource open(Origin origin) {
-            return new OriginBlocks(Shard.this, origin);
+        public OriginSource open(Origin origin, BlockCipher cipher) {
+            return new OriginBlocks(Shard.this, origin, cipher);
         }
 
         @Override

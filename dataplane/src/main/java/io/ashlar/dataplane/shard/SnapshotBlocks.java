@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.shard;
 
+import io.ashlar.common.crypt.BlockCipher;
 import io.ashlar.dataplane.coordinator.BlockSource;
 import io.ashlar.dataplane.coordinator.LayeredBlocks;
 import io.ashlar.dataplane.coordinator.SnapshotReader;
@@ -22,10 +23,10 @@ final class SnapshotBlocks implements AutoCloseable {
     private final Optional<OriginBlocks> origin;
     private final BlockSource blocks;
 
-    SnapshotBlocks(Shard shard, VolumeView view, SnapshotRow snapshot) {
+    SnapshotBlocks(Shard shard, VolumeView view, SnapshotRow snapshot, BlockCipher cipher) {
         this.shard = shard;
         this.own = shard.readers().open(view, snapshot);
-        this.origin = snapshot.origin().map(from -> new OriginBlocks(shard, from));
+        this.origin = snapshot.origin().map(from -> new OriginBlocks(shard, from, cipher));
         this.blocks = origin.<BlockSource>map(from -> new LayeredBlocks(own, from)).orElse(own);
     }
 

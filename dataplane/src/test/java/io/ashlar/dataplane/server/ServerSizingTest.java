@@ -80,9 +80,9 @@ class ServerSizingTest {
 
     @Test
     void aHeapThatIsTooSmallReducesTheCachesAndNamesTheSizeThatFits() {
-        MapCacheSizes wanted = new MapCacheSizes(10 * GIB, 27 * GIB);
+        MapCacheSizes wanted = new MapCacheSizes(10 * GIB, 31 * GIB);
         assertEquals(new MapCacheSizes(10 * GIB, 0), wanted.within(1024 * MIB, 2));
-        assertEquals(new MapCacheSizes(10 * GIB, 27 * GIB / 2), wanted.within(1536 * MIB, 2));
+        assertEquals(new MapCacheSizes(10 * GIB, 31 * GIB / 2), wanted.within(1536 * MIB, 2));
         assertEquals(new MapCacheSizes(5 * GIB, 0), wanted.within(512 * MIB, 2));
         assertEquals(2151, wanted.neededHeapMib(2));
         assertEquals(wanted, wanted.within(2151 * MIB / 30 * 29, 2));

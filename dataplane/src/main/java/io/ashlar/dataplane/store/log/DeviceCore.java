@@ -62,6 +62,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import org.slf4j.Logger;
@@ -284,6 +285,11 @@ final class DeviceCore {
     /** See {@link LogStore#mapMisses}. */
     long mapMisses() {
         return device.cache.misses();
+    }
+
+    /** See {@link LogStore#finalizedWhen}. */
+    void finalizedWhen(BooleanSupplier test) {
+        housekeeping.conversion().finalizedWhen(test);
     }
 
     /** See {@link LogStore#unconvertedBytes}. */

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
@@ -134,6 +135,14 @@ public final class LogStore implements DeviceStore {
      */
     public boolean compressing() {
         return thread.core().failure().isEmpty() && thread.core().compressor().catchingUp();
+    }
+
+    /**
+     * Sets the test for whether the device may use a format that the previous release cannot open.
+     * It runs on the device thread, and must not block. Thread-safe.
+     */
+    public void finalizedWhen(BooleanSupplier test) {
+        thread.core().finalizedWhen(test);
     }
 
     /** Selects the returning mirrors that may use the clients' headroom. Thread-safe. */

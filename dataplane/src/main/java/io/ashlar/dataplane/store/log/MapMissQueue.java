@@ -9,7 +9,6 @@ import io.ashlar.dataplane.journal.RunQuery;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.read.MapPrefetch;
-import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.state.LogRange;
 import io.ashlar.dataplane.store.log.state.MirrorState;
@@ -79,7 +78,7 @@ final class MapMissQueue {
     }
 
     void submit(QueuedRequest request) {
-        List<LogRange> index = collect(request, BlockMap::indexToLoad);
+        List<LogRange> index = collect(request, (mirror, page) -> mirror.map.indexToLoad(page));
         List<LogRange> pages = index.isEmpty() ? uncachedPages(request) : List.of();
         if (index.isEmpty() && pages.isEmpty() && !queues.containsKey(request.mirror())) {
             next.accept(request);
@@ -104,18 +103,14 @@ final class MapMissQueue {
                 instanceof
                 StoreRequest.Append(JournalRecord.Write(_, Change.Data(BlockRange range, _), _))) {
             return collect(
-                    request,
-                    (map, page) ->
-                            map.locationsSuffice(page, range.count())
-                                    ? List.of()
-                                    : map.uncachedRanges(page));
+                    request, (mirror, page) -> mirror.versions.uncachedRangesToWrite(page, range));
         }
-        return collect(request, BlockMap::uncachedRanges);
+        return collect(request, (mirror, page) -> mirror.map.uncachedRanges(page));
     }
 
-    /** Finds the log ranges that loading one page of a map would read. */
+    /** Finds the log ranges that loading one page of a mirror would read. */
     private interface Lookup {
-        List<LogRange> ranges(BlockMap map, int page);
+        List<LogRange> ranges(MirrorState mirror, int page);
     }
 
     private List<LogRange> collect(QueuedRequest request, Lookup lookup) {
@@ -138,7 +133,7 @@ final class MapMissQueue {
         long end = Math.min(used.get().last() + 1, Math.min(first + MAX_PAGES, mirror.map.pages()));
         List<LogRange> ranges = new ArrayList<>(0);
         for (long page = first; page < end; page++) {
-            ranges.addAll(lookup.ranges(mirror.map, (int) page));
+            ranges.addAll(lookup.ranges(mirror, (int) page));
         }
         return List.copyOf(ranges);
     }

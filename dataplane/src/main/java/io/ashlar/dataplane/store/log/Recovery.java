@@ -211,8 +211,8 @@ final class Recovery {
                 files,
                 existing(files, LogFile.NAME),
                 existing(files, SyncedMark.NAME),
-                TwinFile.open(files, DeviceTable.NAME, DeviceTable.MAGIC, DeviceTable.TAGS),
-                TwinFile.open(files, MapRoot.NAME, MapRoot.MAGIC, MapRoot.TAGS),
+                TwinFile.open(files, DeviceTable.NAME, DeviceTable.MAGIC, DeviceTable.REFERENCES),
+                TwinFile.open(files, MapRoot.NAME, MapRoot.MAGIC, DeviceTable.REFERENCES),
                 cacheIdentity,
                 mapMemory,
                 options.mapPages());

@@ -8,6 +8,7 @@ import io.ashlar.dataplane.store.file.DeviceFiles;
 import io.ashlar.dataplane.store.log.read.DiskReads;
 import io.ashlar.dataplane.store.log.read.FastPathReads;
 import io.ashlar.dataplane.store.log.state.Device;
+import io.ashlar.dataplane.store.log.state.ReferencePage;
 import io.ashlar.dataplane.store.log.task.IoTask;
 import io.ashlar.dataplane.store.log.task.IoTaskRunner;
 import io.ashlar.dataplane.store.log.write.SpaceAdmission;
@@ -67,6 +68,20 @@ final class BenchDevice implements DeviceClient, IoTaskRunner {
     BenchDevice compressing() {
         core.compressor().select(_ -> true);
         return this;
+    }
+
+    /** From now on, the device may use the newest format. */
+    BenchDevice finalized() {
+        core.finalizedWhen(() -> true);
+        return this;
+    }
+
+    /** Returns whether a reference to old versions awaits a checkpoint. */
+    boolean hasNewReference() {
+        return device.mirrors.values().stream()
+                .flatMap(mirror -> mirror.versions.maps().stream())
+                .flatMap(map -> map.cached(0, map.pages()).stream())
+                .anyMatch(ReferencePage.class::isInstance);
     }
 
     /** Lets a second pass, without waiting for the work that this starts. */

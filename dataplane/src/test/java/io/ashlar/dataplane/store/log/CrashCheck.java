@@ -208,8 +208,8 @@ final class CrashCheck {
     }
 
     /**
-     * Compares the segments' savings with the maps, and checks that older releases refuse
-     * compressed blocks.
+     * Compares the segments' live blocks and savings with the maps, and checks that older releases
+     * refuse compressed blocks.
      */
     static Optional<String> compression(Device device) {
         if (device.version < DeviceTable.COMPRESSION) {
@@ -220,16 +220,19 @@ final class CrashCheck {
         List<BlockMap> maps = new ArrayList<>(device.dropped);
         device.mirrors.values().forEach(mirror -> maps.addAll(mirror.versions.maps()));
         long[] saved = new long[device.segments.planned()];
+        int[] live = new int[saved.length];
         for (BlockMap map : maps) {
             for (int number : map.existing(new LogRecord.Pages(0, map.pages())).toArray()) {
                 MapPage page = map.page(number);
                 for (int i = 0; i < Blocks.PER_PAGE; i++) {
                     saved[device.segments.of(page.at(i))] += page.savedBytes(i);
+                    live[device.segments.of(page.at(i))] += Long.signum(page.at(i));
                 }
             }
         }
         return Arrays.equals(saved, device.segments.savings())
+                        && Arrays.equals(live, device.segments.liveBlocks())
                 ? Optional.empty()
-                : Optional.of("the savings differ from the maps");
+                : Optional.of("the counts differ from the maps");
     }
 }

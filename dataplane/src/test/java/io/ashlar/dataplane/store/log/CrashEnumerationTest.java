@@ -79,6 +79,16 @@ class CrashEnumerationTest {
         assertEquals(Optional.empty(), enumerateWithLocations(FaultyFiles.Fault.NONE));
     }
 
+    @Test
+    void theJournalOfSnapshotsLosesNothingAtAnyCrashPoint() throws IOException {
+        long seed = Long.getLong("ashlar.crash.seed", 5);
+        CrashWorkload workload = CrashWorkload.withLocations(seed, FaultyFiles.Fault.NONE);
+        workload.useJournal();
+        assertTrue(workload.references > 20, workload.references + " references");
+        workload.run(STEPS / 4);
+        assertEquals(Optional.empty(), enumerate(workload, seed, "boot-2"));
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"THE_TABLE_IS_NEVER_SYNCED", "THE_ROOT_COMES_BEFORE_THE_PAGES_IT_NAMES"})
     void catchesAPlantedBugWithLocations(Bug bug) throws IOException {

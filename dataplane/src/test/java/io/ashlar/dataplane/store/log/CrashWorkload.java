@@ -70,6 +70,9 @@ final class CrashWorkload {
     /** The most that compression has saved at any time. */
     long savedBytes;
 
+    /** The writes after which a reference to old versions awaited a checkpoint. */
+    int references;
+
     /** An outstanding reply, and the action that records its guarantee. */
     private record Pending(List<StoreAnswer> answer, Runnable then) {}
 
@@ -177,6 +180,34 @@ final class CrashWorkload {
             device.flush();
         }
         run(0);
+    }
+
+    /**
+     * Overwrites what snapshots share, a block at a time, until the journal has been merged often.
+     */
+    void useJournal() throws IOException {
+        MirrorId id = Samples.M1;
+        ModelMirror model = history(id).current();
+        for (int page = 0; page < 3; page++) {
+            BlockRange range = Samples.range((long) page * Blocks.PER_PAGE, 2 * HOT);
+            append(id, next(model, new Change.Zero(range, false)));
+            append(id, next(model, Samples.data(range.first(), Samples.payload(page, 4))));
+        }
+        run(0);
+        device.finalized().pass(2);
+        for (int i = 0; i < 3 * HOT; i++) {
+            if (i % 50 == 0) {
+                snapshot(id, model);
+            }
+            long block = (long) (i % 3) * Blocks.PER_PAGE + i / 3;
+            append(id, next(model, Samples.data(block, Samples.payload(i, 1))));
+            references += device.hasNewReference() ? 1 : 0;
+            device.flush();
+            if (i % 4 == 0) {
+                device.sync();
+            }
+            takeAnswers();
+        }
     }
 
     /** Converts the maps of an earlier release, and then changes the run under a snapshot. */

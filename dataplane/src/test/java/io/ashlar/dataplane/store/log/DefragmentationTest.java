@@ -11,9 +11,13 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.file.DeviceFile;
 import io.ashlar.dataplane.store.log.state.MapPage;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -130,6 +134,47 @@ class DefragmentationTest {
         assertEquals(live, device.device().segments.liveBytes());
         assertEquals(current, read(0));
         assertEquals(content(0), device.readAsOf(Samples.M1, cut, Samples.range(0, PAGE)));
+    }
+
+    @Test
+    void aBackupLeavesTheVolumeInOrderForTheNext() {
+        scatter(1, 1);
+        change(new Change.Snapshot(new SnapshotId(1)));
+        Cut cut = new Cut(new SnapshotId(1), new Position(1, seq));
+        assertEquals(content(0), device.readAsOf(Samples.M1, cut, Samples.range(0, PAGE)));
+
+        device.pass(IDLE);
+
+        assertTrue(isInOrder(0));
+        assertEquals(MIB, device.device().segments.liveBytes());
+    }
+
+    @Test
+    void aScrubReadsInTheOrderOfTheLogAndJoinsNeighbours() throws IOException {
+        scatter(1, 1);
+        device.close();
+        List<Long> reads = new ArrayList<>();
+        FaultyFiles.Fault record =
+                new FaultyFiles.Fault() {
+                    @Override
+                    public int read(String name, DeviceFile file, ByteBuffer target, long at)
+                            throws IOException {
+                        reads.add(at);
+                        return file.read(target, at);
+                    }
+                };
+        device =
+                new BenchDevice(
+                        new FaultyFiles(disk, record),
+                        CrashCheck.environment("boot-1", 1),
+                        OPTIONS);
+        reads.clear();
+
+        assertEquals(
+                new StoreAnswer.Verified(MIB),
+                device.settle(Samples.M1, new StoreRequest.Verify(0)));
+
+        assertTrue(reads.size() < 8, reads::toString);
     }
 
     @Test

@@ -50,6 +50,9 @@ record GoldenDevice(String name) {
     /** A device whose blocks have tags. */
     static final GoldenDevice TAGS = new GoldenDevice("device-v6");
 
+    /** A device with a reference to old versions. */
+    static final GoldenDevice REFERENCES = new GoldenDevice("device-v7");
+
     /** The stored files. The second copy of a twin file is identical to the first. */
     static final List<String> FILES = List.of("device-a", "table-a", "map-a", "log", "synced");
 

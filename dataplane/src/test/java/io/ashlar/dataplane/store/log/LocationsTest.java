@@ -2,6 +2,7 @@ package io.ashlar.dataplane.store.log;
 
 import static io.ashlar.dataplane.store.log.Samples.M1;
 import static io.ashlar.dataplane.store.log.Samples.range;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,15 +19,21 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.ZeroRule;
 import io.ashlar.dataplane.store.log.format.DeviceTable;
+import io.ashlar.dataplane.store.log.state.SpaceCensus;
+import io.ashlar.metadata.model.MirrorSpace;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,11 +50,12 @@ class LocationsTest {
     private static final int USED = 40;
 
     private final Map<Long, Payload> model = new HashMap<>();
-    private final Map<Cut, Map<Long, Payload>> snapshots = new HashMap<>();
+    private final Map<Cut, Map<Long, Payload>> snapshots = new LinkedHashMap<>();
     private final ForgetfulDisk disk = new ForgetfulDisk();
     private Random random = new Random(1);
     private LocatedDevice device;
     private long seq;
+    private boolean finalized;
 
     @BeforeEach
     void format() throws IOException {
@@ -58,7 +66,35 @@ class LocationsTest {
 
     private void reopen(int locationPages) throws IOException {
         device.bench.close();
+        open(locationPages);
+    }
+
+    private void open(int locationPages) throws IOException {
         device = LocatedDevice.open(disk, locationPages);
+        if (finalized) {
+            device.bench.finalized();
+        }
+    }
+
+    private List<MirrorSpace.Span> space() {
+        MirrorSpace space;
+        do {
+            space = SpaceCensus.step(device.state()).getFirst();
+        } while (!space.counted());
+        return space.spans();
+    }
+
+    /** Returns with only the locations of most pages in memory, and with their deltas empty. */
+    private void fillInNewestFormat() throws IOException {
+        finalized = true;
+        reopen(PAGES);
+        fill();
+        device.bench.pass(10);
+        for (int page = 0; page < PAGES; page++) {
+            device.map().markForRewrite(page);
+        }
+        device.bench.pass(1);
+        assertEquals(DeviceTable.REFERENCES, device.state().version);
     }
 
     private void fill() {
@@ -112,14 +148,26 @@ class LocationsTest {
         snapshots.put(new Cut(id, new Position(1, seq)), Map.copyOf(model));
     }
 
-    private void deleteSnapshots() {
-        device.done(M1, new StoreRequest.KeepSnapshots(Set.of(), KnownIds.below(seq + 1)));
-        snapshots.clear();
+    private void deleteSnapshots(Predicate<Cut> deleted) {
+        snapshots.keySet().removeIf(deleted);
+        Set<SnapshotId> kept =
+                snapshots.keySet().stream().map(Cut::snapshot).collect(Collectors.toSet());
+        device.done(M1, new StoreRequest.KeepSnapshots(kept, KnownIds.below(seq + 1)));
     }
 
     @ParameterizedTest
-    @CsvSource({"1,24,false", "2,24,true", "3,9,false", "4,9,true"})
-    void agreesWithTheModel(long seed, int locationPages, boolean compressing) throws IOException {
+    @CsvSource({
+        "1,24,false,false",
+        "2,24,true,false",
+        "3,9,false,false",
+        "4,9,true,false",
+        "5,24,false,true",
+        "6,24,true,true",
+        "7,9,false,true"
+    })
+    void agreesWithTheModel(long seed, int locationPages, boolean compressing, boolean newestFormat)
+            throws IOException {
+        finalized = newestFormat;
         random = new Random(seed);
         reopen(locationPages);
         fill();
@@ -132,14 +180,16 @@ class LocationsTest {
             } else if (choice < 620) {
                 device.change(M1, ++seq, new Change.Zero(range(first, count), step % 2 == 0));
                 LongStream.range(first, first + count).forEach(model::remove);
-            } else if (choice < 622 && snapshots.isEmpty()) {
+            } else if (choice < 624 && snapshots.size() < 2) {
                 snapshot();
             } else if (choice < 628) {
-                deleteSnapshots();
+                deleteSnapshots(_ -> random.nextBoolean());
             } else if (choice < 630) {
+                List<MirrorSpace.Span> followed = space();
                 reopen(locationPages);
+                assertEquals(space(), followed);
             } else if (choice < 632) {
-                device = LocatedDevice.open(disk, locationPages); // the process was killed
+                open(locationPages); // the process was killed
             } else if (choice < 640) {
                 (compressing ? device.bench.compressing() : device.bench).pass(1);
             } else {
@@ -148,7 +198,7 @@ class LocationsTest {
         }
         assertEquals(compressing, device.state().segments.savedBytes() > 0);
         assertEverything();
-        deleteSnapshots();
+        deleteSnapshots(_ -> true);
         device.bench.pass(1);
         assertEquals(model.size(), Arrays.stream(device.state().segments.liveBlocks()).sum());
         reopen(0);
@@ -199,6 +249,113 @@ class LocationsTest {
             perChange[i] = (device.misses() - misses) / (4000.0 + moved);
         }
         assertTrue(perChange[0] > 0.5 && perChange[1] < 0.07, Arrays.toString(perChange));
+    }
+
+    @Test
+    void writesUnderASnapshotNeedNoMapPageUntilTheJournalIsFull() throws IOException {
+        fillInNewestFormat();
+        snapshot();
+        long misses = device.misses();
+        for (int block = 0; block < 12; block++) {
+            for (long page = 0; page < PAGES; page++) {
+                if (device.map().locations((int) page) != null) {
+                    write(page * Blocks.PER_PAGE + block, 1);
+                    write(page * Blocks.PER_PAGE + block, 1);
+                }
+            }
+        }
+        assertTrue(seq > 12 * PAGES);
+        assertEquals(misses, device.misses());
+        assertEverything();
+    }
+
+    @Test
+    void writesAndCleaningRarelyNeedAMapPageUnderASnapshotEither() throws IOException {
+        fillInNewestFormat();
+        snapshot();
+        long misses = device.misses();
+        IntStream.range(0, 4000).forEach(_ -> write(anyBlock(1), 1));
+        long moved = device.bench.cleanedBytes() / Blocks.SIZE;
+        double perChange = (device.misses() - misses) / (4000.0 + moved);
+        assertTrue(moved > 0 && perChange < 0.3, perChange + " misses, " + moved + " moved");
+        assertEverything();
+    }
+
+    /** A page's numbers for the intervals between snapshots become invalid after 255 snapshots. */
+    @Test
+    void oldVersionsAreKeptAfterHundredsOfSnapshots() throws IOException {
+        fillInNewestFormat();
+        snapshot();
+        Cut first = snapshots.keySet().iterator().next();
+        for (int i = 0; i < 600; i++) {
+            snapshot();
+            long newest = seq;
+            deleteSnapshots(cut -> !cut.equals(first) && cut.at().seq() < newest);
+            if (i % 10 == 0) {
+                long block = anyBlock(1);
+                write(block, 1);
+                assertRead(block, 1);
+            }
+        }
+        assertEverything();
+        List<MirrorSpace.Span> followed = space();
+        reopen(PAGES);
+        assertEquals(space(), followed);
+    }
+
+    @Test
+    void aMergeLeavesTheSpaceThatIsReservedForTrimmingOtherPages() throws IOException {
+        fillInNewestFormat();
+        snapshot();
+        long first = (long) firstWithRoom() * Blocks.PER_PAGE;
+        write(first, 1);
+        snapshot();
+        device.change(M1, ++seq, new Change.Zero(range(first, USED), true));
+        LongStream.range(first, first + USED).forEach(model::remove);
+        device.bench.pass(1);
+
+        assertEquals(1, Objects.requireNonNull(device.state().mirrors.get(M1)).versions.cost());
+        assertEverything();
+    }
+
+    @Test
+    void damageToAPageCostsASnapshotOnlyTheBlocksThatReferToIt() throws IOException {
+        fillInNewestFormat();
+        snapshot();
+        int page = firstWithRoom();
+        long first = (long) page * Blocks.PER_PAGE;
+        write(first, 1);
+        damage(page);
+
+        Cut cut = snapshots.keySet().iterator().next();
+        snapshot();
+        Cut later = List.copyOf(snapshots.keySet()).getLast();
+        Map<Long, Payload> then = Map.copyOf(model);
+        write(first, 1);
+        assertContent(then, first, device.readAsOf(M1, later, range(first, 1)));
+        StoreAnswer answer =
+                device.bench.settle(M1, new StoreRequest.ReadAsOf(cut, range(first, USED)));
+        assertArrayEquals(
+                new long[] {first}, assertInstanceOf(StoreAnswer.Corrupt.class, answer).bad());
+        assertRead(first + 1, USED);
+        assertContent(model, first, device.read(M1, range(first, 1)));
+    }
+
+    @Test
+    void aDeviceKeepsTheFormatOfThePreviousReleaseUntilTheUpgradeIsFinalized() {
+        fill();
+        device.bench.pass(10);
+        snapshot();
+        fill();
+        device.bench.pass(10);
+        assertEquals(DeviceTable.TAGS, device.state().version);
+
+        device.bench.finalized().pass(2);
+        assertEquals(DeviceTable.REFERENCES, device.state().version);
+        snapshot();
+        IntStream.range(0, 600).forEach(_ -> write(anyBlock(1), 1));
+        assertEverything();
+        assertEquals(0, UnneededVersions.on(device.bench));
     }
 
     @Test

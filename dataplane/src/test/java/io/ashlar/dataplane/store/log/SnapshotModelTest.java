@@ -78,6 +78,8 @@ class SnapshotModelTest {
 
     private final BlockSet stale = new BlockSet();
     private int returned;
+    private boolean withLocations;
+    private int references;
 
     @BeforeEach
     void format() throws IOException {
@@ -94,6 +96,10 @@ class SnapshotModelTest {
         device.create(M2, 1, BLOCKS);
         for (int i = 0; i < STEPS; i++) {
             step();
+            if (withLocations && i % 8 == 0) {
+                device.pass(1);
+            }
+            references += device.hasNewReference() ? 1 : 0;
             disk.forget();
         }
         comeBack();
@@ -105,7 +111,22 @@ class SnapshotModelTest {
         device.close();
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {5, 6, 7, 8})
+    void theSameHoldsWithOnlyTheLocationsInMemory(long seed) throws IOException {
+        withLocations = true;
+        device.close();
+        open();
+        everySnapshotStaysWhatItWasOnBothMirrors(seed);
+        assertTrue(references > 20, references + " references");
+    }
+
     private void open() throws IOException {
+        if (withLocations) {
+            DeviceEnvironment environment = Samples.withLocations("boot-1", random.nextLong(), 4);
+            device = new BenchDevice(disk, environment, LocatedDevice.OPTIONS).finalized();
+            return;
+        }
         device =
                 new BenchDevice(
                         disk,

@@ -69,6 +69,12 @@ public record DeviceTable(
      */
     public static final int TAGS = 6;
 
+    /**
+     * The format version that is written before the first map page that refers to another. The
+     * table's layout is unchanged.
+     */
+    public static final int REFERENCES = 7;
+
     public static final DeviceTable EMPTY =
             new DeviceTable(PageCacheIdentity.UNKNOWN, true, false, 1, List.of());
 

@@ -24,7 +24,8 @@ import java.nio.ByteOrder;
  * </ul>
  *
  * @param type the record type
- * @param trim whether the zeroed blocks become a hole; used by ZERO records and their moved copies
+ * @param trim whether the zeroed blocks become a hole; used by ZERO records and their moved copies.
+ *     For RELOCATE, see {@link #movesCurrent}
  * @param owner the mirror that the record belongs to
  * @param position the epoch and sequence number of the change, or those at which a resync starts;
  *     {@code START} for record types that have neither
@@ -63,6 +64,11 @@ public record LogRecord(
             long floor,
             byte[] body) {
         this(type, trim, owner, position, first, blocks, floor, 0, body);
+    }
+
+    /** Returns whether a RELOCATE record states that it moves only current versions. */
+    public boolean movesCurrent() {
+        return trim;
     }
 
     /** Returns a buffer for reading the body. */

@@ -248,7 +248,7 @@ public record MapRoot(
         }
     }
 
-    /** Decodes a root of any version up to {@link #TAGS}. */
+    /** Decodes a root of any version. */
     public static MapRoot decode(TwinFile file) throws IOException {
         ByteBuffer body = file.read();
         return decode(body, file.version());

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.store.log.gc;
 
 import io.ashlar.common.block.Blocks;
+import io.ashlar.dataplane.store.log.format.RecordType;
 import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.task.IncrementalJobs;
@@ -25,6 +26,11 @@ public final class Housekeeping {
 
     /** Pruning a page examines each block, and delays writes by about 0.1 ms. */
     private static final int PRUNED_PAGES_PER_STEP = 1;
+
+    private static final int MERGED_PAGES_PER_STEP = 8;
+
+    /** A step begins no further merge after this many disk reads. One may search every layer. */
+    private static final int MAX_MERGE_FETCHES = 24;
 
     private static final int CHUNK_BYTES = 1 << 20;
     private static final long CLEAN_BYTES_PER_STEP = 512 << 10;
@@ -155,6 +161,14 @@ public final class Housekeeping {
         return !device.needingPrune.isEmpty() && !checkpoint.storing() && !device.cache.full();
     }
 
+    /** A merge makes another page dirty, as a write does. */
+    private boolean merges() {
+        return !device.needingMerge.isEmpty()
+                && !checkpoint.storing()
+                && !device.cache.full()
+                && space.fits(RecordType.WRITE, Blocks.SIZE);
+    }
+
     /** A recount may find more damaged pages, which become dirty. */
     private boolean recounts() {
         return device.recount.pending() && !checkpoint.storing() && !device.cache.full();
@@ -169,6 +183,7 @@ public final class Housekeeping {
     public boolean busy() {
         return !device.dropped.isEmpty()
                 || prunes()
+                || merges()
                 || recounts()
                 || checkpoint.storing()
                 || (cleaner.active() && space.isVeryShort() && !yieldsToWrites())
@@ -254,6 +269,13 @@ public final class Housekeeping {
         clearSome();
         pruneSome();
         if (mayClean) {
+            long fetches = device.cache.fetches() + MAX_MERGE_FETCHES;
+            for (int left = MERGED_PAGES_PER_STEP;
+                    left > 0 && merges() && device.cache.fetches() < fetches;
+                    left--) {
+                device.needingMerge.getFirst().mergeNext();
+                appender.changed();
+            }
             if (recounts() && device.recount.step()) {
                 picked = 0;
                 appender.changed();

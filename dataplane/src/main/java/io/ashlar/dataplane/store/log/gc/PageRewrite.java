@@ -159,7 +159,8 @@ final class PageRewrite implements IoTask {
         if (!mirror.equals(device.mirrors.get(mirror.row.id()))) {
             return 0;
         }
-        Relocation relocation = new Relocation(tail, appender, mirror, page, versions.size());
+        Relocation relocation =
+                new Relocation(tail, appender, mirror, page, versions.size(), /* current= */ false);
         int changed = 0;
         int added = 0;
         for (int i = 0; i < versions.size(); i++) {

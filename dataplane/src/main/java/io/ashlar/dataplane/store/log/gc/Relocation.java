@@ -23,12 +23,23 @@ final class Relocation {
     private final Appender appender;
     private final MirrorState mirror;
     private final int page;
+
+    /** Whether the record states that all its versions are current ones. */
+    private final boolean current;
+
     private final ByteBuffer body;
     private byte[] payload = LogRecord.NO_BODY;
     private int payloadBytes;
     private long appendedBytes;
 
-    Relocation(LogTail tail, Appender appender, MirrorState mirror, int page, int maxBlocks) {
+    Relocation(
+            LogTail tail,
+            Appender appender,
+            MirrorState mirror,
+            int page,
+            int maxBlocks,
+            boolean current) {
+        this.current = current;
         this.tail = tail;
         this.appender = appender;
         this.mirror = mirror;
@@ -77,7 +88,7 @@ final class Relocation {
                 mirror,
                 new LogRecord(
                         RecordType.RELOCATE,
-                        false,
+                        current,
                         mirror.row.owner(),
                         Position.START,
                         page,

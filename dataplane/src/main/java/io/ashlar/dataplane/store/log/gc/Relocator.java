@@ -11,6 +11,7 @@ import io.ashlar.dataplane.store.log.format.RecordType;
 import io.ashlar.dataplane.store.log.format.SegmentReader;
 import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.Device;
+import io.ashlar.dataplane.store.log.state.EntryPage;
 import io.ashlar.dataplane.store.log.state.LocationPage;
 import io.ashlar.dataplane.store.log.state.LogRange;
 import io.ashlar.dataplane.store.log.state.MapPage;
@@ -22,7 +23,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +66,10 @@ final class Relocator {
             BlockMap map = mirror.versions.map(record.layer());
             if (map != null) {
                 markForRewrite(map, record, entry.payloadAt());
+            }
+            if (record.type() == RecordType.MAP_PAGE
+                    && mirror.versions.journal().release((int) record.first(), entry.payloadAt())) {
+                appender.changed();
             }
             return 0;
         }
@@ -142,8 +149,28 @@ final class Relocator {
         if (mirror == null) {
             return 0;
         }
+        if (!mirror.versions.journal().isEnabled() || mirror.versions.maps().size() == 1) {
+            return moveBlocks(mirror, chunk, blocks, /* current= */ false);
+        }
+        // Without the mark, replaying the record needs whole pages to tell which version has moved.
+        Map<Boolean, List<Chunk.Block>> byMark =
+                blocks.stream()
+                        .collect(
+                                Collectors.partitioningBy(block -> located(mirror, block) != null));
+        return moveBlocks(mirror, chunk, byMark.getOrDefault(true, List.of()), /* current= */ true)
+                + moveBlocks(
+                        mirror, chunk, byMark.getOrDefault(false, List.of()), /* current= */ false);
+    }
+
+    private long moveBlocks(
+            MirrorState mirror, Chunk chunk, List<Chunk.Block> blocks, boolean current)
+            throws IOException {
+        if (blocks.isEmpty()) {
+            return 0;
+        }
         Relocation moved =
-                new Relocation(tail, appender, mirror, blocks.getFirst().page(), blocks.size());
+                new Relocation(
+                        tail, appender, mirror, blocks.getFirst().page(), blocks.size(), current);
         for (Chunk.Block block : blocks) {
             BlockEntry entry = liveEntry(mirror, block);
             if (entry == null) {
@@ -168,9 +195,8 @@ final class Relocator {
     /** Returns the map entry that locates a block, or null if the block is dead. */
     private static @Nullable BlockEntry liveEntry(MirrorState mirror, Chunk.Block block) {
         int index = BlockMap.indexOf(block.number());
-        if (block.inOrder()
-                && mirror.map.cached(block.page()) instanceof LocationPage located
-                && located.at(index) == block.at()) {
+        LocationPage located = located(mirror, block);
+        if (located != null) {
             return new BlockEntry(
                     index,
                     BlockEntry.DATA,
@@ -178,8 +204,25 @@ final class Relocator {
                     block.seq(),
                     located.encodedBytes(index));
         }
+        if (block.inOrder()
+                && mirror.map.cached(block.page()) instanceof EntryPage current
+                && current.at(index) != block.at()
+                && !mirror.versions.mayBeOld(block.seq())) {
+            return null;
+        }
         MapPage page = mirror.versions.pagePointingTo(block.number(), block.at());
         return page == null ? null : page.entry(index);
+    }
+
+    /**
+     * Returns the page of locations that shows a block to be a current version, if there is one.
+     */
+    private static @Nullable LocationPage located(MirrorState mirror, Chunk.Block block) {
+        return block.inOrder()
+                        && mirror.map.cached(block.page()) instanceof LocationPage located
+                        && located.at(BlockMap.indexOf(block.number())) == block.at()
+                ? located
+                : null;
     }
 
     private boolean isIntact(BlockEntry entry) {

@@ -6,14 +6,15 @@ import io.ashlar.dataplane.store.log.write.Durability;
 import io.ashlar.dataplane.store.log.write.LogTail;
 import io.ashlar.dataplane.store.log.write.SpacePolicy;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Gives the blocks of a device {@link BlockTag}s, once its maps no longer fit into memory. It
  * raises the format version, so that new records have tags, and then has the cleaner move the live
- * data out of the older segments. It stores no state of its own, and needs no more space than any
- * cleaning. Runs on the device thread.
+ * data out of the older segments. It also enables the {@code SnapshotJournal}. It stores no state
+ * of its own, and needs no more space than any cleaning. Runs on the device thread.
  */
 public final class TagConversion {
 
@@ -39,6 +40,8 @@ public final class TagConversion {
 
     private volatile long remainingBytes;
 
+    private volatile BooleanSupplier finalized = () -> false;
+
     private boolean hadRequests;
 
     private boolean begun;
@@ -57,11 +60,23 @@ public final class TagConversion {
         this.cleaner = cleaner;
     }
 
+    /**
+     * Sets the test for whether the previous release need no longer open the device. Thread-safe.
+     */
+    public void finalizedWhen(BooleanSupplier test) {
+        finalized = test;
+    }
+
     /** Called once a second. */
     public void tick() {
         long rate = hadRequests ? BUSY_BYTES_PER_SECOND : IDLE_BYTES_PER_SECOND;
         hadRequests = false;
         budget = Math.clamp(budget, -device.segments.segmentBytes(), 0);
+        if (device.version < DeviceTable.REFERENCES
+                && device.needsLocations()
+                && finalized.getAsBoolean()) {
+            durability.raiseVersion(DeviceTable.REFERENCES);
+        }
         if (done || !device.needsLocations()) {
             remainingBytes = 0;
             return;

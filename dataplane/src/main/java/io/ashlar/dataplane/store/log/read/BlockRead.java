@@ -246,8 +246,14 @@ public final class BlockRead {
         return piece.length <= CachedBytes.MOST && cache.fetch(piece.length, piece.at, sink(piece));
     }
 
-    /** Reads and verifies the missing blocks, one piece after another. */
+    /** Reads and verifies the missing blocks in the order of the log, one range after another. */
     public void run() throws IOException {
+        for (ReadRange range : ReadRange.of(this, MAX_PIECE_BYTES)) {
+            byte[] buffer = new byte[range.length()];
+            if (log.read(ByteBuffer.wrap(buffer), range.at()) == buffer.length) {
+                range.take(MemorySegment.ofArray(buffer));
+            }
+        }
         for (Piece piece : missingPieces(MAX_PIECE_BYTES)) {
             read(piece);
         }

@@ -54,6 +54,12 @@ public final class Reads {
             long block = range.first() + i;
             read.add(i, mirror.map.pageOf(block), BlockMap.indexOf(block));
         }
+        start(mirror, range, read, reply);
+    }
+
+    private void start(
+            MirrorState mirror, BlockRange range, BlockRead read, Consumer<StoreAnswer> reply)
+            throws IOException {
         if (!read.isShort() && read.isScattered()) {
             mirror.scattered.set(
                     (int) (range.first() / Blocks.PER_PAGE),
@@ -78,8 +84,7 @@ public final class Reads {
             long block = range.first() + i;
             read.add(i, mirror.versions.asOf(block, cut.at().seq()), BlockMap.indexOf(block));
         }
-        MirrorId id = mirror.row.id();
-        start(read, () -> reportingDamage(id, answer(range, read)), reply);
+        start(mirror, range, read, reply);
     }
 
     private StoreAnswer reportingDamage(MirrorId mirror, StoreAnswer answer) {

@@ -171,11 +171,15 @@ public final class BlockMap {
 
     /** Returns what must be read to get a whole page, or null if there is nothing. */
     private @Nullable StoredPage toLoad(int number) {
-        CachedPage page = pages.get(number);
-        StoredPage stored = page instanceof MapPage ? null : index.get(number);
-        return stored != null && page instanceof LocationPage located && located.hasChanges()
-                ? stored.withoutChanges()
-                : stored;
+        return switch (pages.get(number)) {
+            case null -> index.get(number);
+            case MapPage _ -> null;
+            case ReferencePage page -> page.reference();
+            case LocationPage page -> {
+                StoredPage stored = index.get(number);
+                yield stored != null && page.hasChanges() ? stored.withoutChanges() : stored;
+            }
+        };
     }
 
     /** Adds the changes that are in memory to what {@link #toLoad} has named. */
@@ -305,7 +309,48 @@ public final class BlockMap {
     public boolean locationsSuffice(int number, int blocks) {
         return pages.get(number) instanceof LocationPage page
                 && page.hasRoom(blocks)
-                && !counts.hasSnapshots();
+                && (!counts.hasSnapshots() || page.hasSeqBounds());
+    }
+
+    SnapshotIntervals intervals() {
+        return counts.intervals();
+    }
+
+    /** Returns whether a map page or a zero run covers a page. */
+    boolean hasEntries(int number) {
+        return nextWithEntries(number, number + 1) == number;
+    }
+
+    /** Returns a page's reference, if it has no other changes. */
+    @Nullable StoredPage reference(int number) {
+        CachedPage page = pages.get(number);
+        StoredPage stored =
+                page instanceof ReferencePage changed
+                        ? changed.reference()
+                        : page != null && page.dirty() ? null : index.get(number);
+        return stored != null && stored.isReference() ? stored : null;
+    }
+
+    /** Adds the current version of a block to this layer, with a reference that selects it. */
+    void putReference(LocationPage current, int block, StoredPage reference) {
+        int number = current.number();
+        if (!hasEntries(number)) {
+            count(1);
+            counted.set(number);
+        }
+        if (counted.get(number)) {
+            countedBlocks += Long.signum(current.at(block));
+            savedBytes += current.savedBytes(block);
+        }
+        countLive(number, current.at(block), current.encodedBytes(block), 1);
+        unload(number);
+        if (pages.get(number) instanceof ReferencePage page) {
+            page.reference(reference);
+        } else {
+            ReferencePage page = new ReferencePage(this, number, reference);
+            replace(number, page);
+            cache.change(page);
+        }
     }
 
     /** Returns whether a page is known to have no entries. Does no I/O. */
@@ -322,11 +367,14 @@ public final class BlockMap {
         if (number >= pages.count()) {
             return Optional.empty(); // the map is growing concurrently
         }
-        if (pages.get(number) instanceof MapPage page) {
+        CachedPage cached = pages.get(number);
+        if (cached instanceof MapPage page) {
             page.touch();
             return Optional.of(page);
         }
-        return index.isAbsent(number) ? Optional.of(implied(number)) : Optional.empty();
+        return cached == null && index.isAbsent(number)
+                ? Optional.of(implied(number))
+                : Optional.empty();
     }
 
     /** Like {@link #peek}, but returns the location of a page whose stored form is needed. */
@@ -426,15 +474,15 @@ public final class BlockMap {
         countOnce(page);
         CachedPage before = pages.get(page.number());
         replace(page.number(), page);
-        if (before instanceof LocationPage located) {
-            if (located.dirty()) {
+        if (before != null) {
+            if (before.dirty()) {
                 cache.change(page);
-                page.pending(located.pending());
+                page.pending(before.pending());
             }
-            if (!located.hasRoom(1)) {
+            if (before instanceof LocationPage located && !located.hasRoom(1)) {
                 page.storeWhole(); // so that its locations can take changes again
             }
-            cache.remove(located);
+            cache.remove(before);
         }
         return page;
     }
@@ -487,8 +535,13 @@ public final class BlockMap {
      */
     private void salvage(MapPage page, StoredPage stored) throws IOException {
         int number = page.number();
-        for (int i = 0; i < Blocks.PER_PAGE; i++) {
-            long seq = highestSeq.applyAsLong((long) number * Blocks.PER_PAGE + i);
+        IntStream entries =
+                stored.isReference()
+                        ? stored.selected().indexes()
+                        : IntStream.range(0, Blocks.PER_PAGE);
+        long bound = stored.isReference() ? stored.newest() : StoredPage.ANY;
+        for (int i : entries.toArray()) {
+            long seq = Math.min(bound, highestSeq.applyAsLong((long) number * Blocks.PER_PAGE + i));
             page.put(i, BlockEntry.LOST, seq, 0, MapPage.UNSURE, 0);
         }
         stored.readChanges(device.readable, page);
@@ -527,7 +580,7 @@ public final class BlockMap {
                 kind == BlockEntry.DATA
                         && locationsSuffice(number, 1)
                         && LocationPage.canHold(seq, at, encodedBytes);
-        CachedPage page = located ? Objects.requireNonNull(locations(number)) : page(number);
+        EntryPage page = located ? Objects.requireNonNull(locations(number)) : page(number);
         if (page == empty && kind == BlockEntry.HOLE && seq == 0) {
             return; // a resync has copied a block that was never written
         }
@@ -625,7 +678,7 @@ public final class BlockMap {
 
     /** Returns whether storing a delta against the page's last full copy is enough. */
     public boolean changesSuffice(MapPage page) {
-        StoredPage stored = index.get(page.number());
+        StoredPage stored = own(page.number());
         if (page.whole()) {
             return false;
         }
@@ -639,6 +692,19 @@ public final class BlockMap {
                 && page.changed() <= MAX_BLOCKS_WITHOUT_BASE;
     }
 
+    /** Returns a page's stored form, unless that is a reference to another page. */
+    private @Nullable StoredPage own(int number) {
+        StoredPage stored = index.get(number);
+        return stored == null || stored.isReference() ? null : stored;
+    }
+
+    /** Moves a reference into the index, which is all that is stored of it. */
+    public void store(ReferencePage page) {
+        index.put(page.number(), page.reference());
+        cache.stored(page);
+        replace(page.number(), null);
+    }
+
     /** Records that the page's current content was stored in full at this offset. */
     public void storedWhole(MapPage page, long at, int checksum) {
         index.put(page.number(), StoredPage.whole(at, checksum, page.newest()));
@@ -647,8 +713,8 @@ public final class BlockMap {
     }
 
     /** Records that the page's current delta was stored at this offset. */
-    public void storedChanges(CachedPage page, long at, int checksum) {
-        StoredPage stored = index.get(page.number());
+    public void storedChanges(EntryPage page, long at, int checksum) {
+        StoredPage stored = own(page.number());
         StoredPage base = stored == null ? StoredPage.NOTHING : stored;
         index.put(page.number(), base.with(at, page.changed(), checksum, page.newest()));
         cache.stored(page);

@@ -1,7 +1,7 @@
 package io.ashlar.dataplane.store.log.state;
 
-/** A page of a block map in memory, either whole or with only its blocks' locations. */
-public abstract sealed class CachedPage permits MapPage, LocationPage {
+/** A page of a block map in memory, in any form. */
+public abstract sealed class CachedPage permits EntryPage, ReferencePage {
 
     private final BlockMap map;
     private final int number;
@@ -61,25 +61,6 @@ public abstract sealed class CachedPage permits MapPage, LocationPage {
         pending = now;
     }
 
-    /** Returns the block's byte offset in the log, or 0 if it has no data. */
-    public abstract long at(int index);
-
-    /** See {@code BlockEntry.encodedBytes}. */
-    public abstract int encodedBytes(int index);
-
-    /** Returns by how many bytes a block counts less, because it is compressed. */
-    public int savedBytes(int index) {
-        return Segments.saving(encodedBytes(index));
-    }
-
     /** Returns an upper bound for the seqs, or {@link StoredPage#ANY} if a block is lost. */
     public abstract long newest();
-
-    /** Returns the number of blocks changed since the page was last stored in full. */
-    public abstract int changed();
-
-    /** Encodes those changes as a delta: a 256-bit bitmap, then 16 bytes per changed block. */
-    public abstract byte[] changes();
-
-    abstract void put(int index, byte kind, long seq, long at, int checksum, int encodedBytes);
 }

@@ -60,6 +60,9 @@ public final class Device implements AutoCloseable {
     /** The mirrors that may hold old versions which no snapshot needs. */
     public final LinkedHashSet<SnapshotVersions> needingPrune = new LinkedHashSet<>();
 
+    /** The journals with pages to merge into the other layers of their mirrors. */
+    public final LinkedHashSet<SnapshotJournal> needingMerge = new LinkedHashSet<>();
+
     /** For each map, the index parts with pages that a zero run may be able to replace. */
     public final SequencedMap<BlockMap, BitSet> coalescible = new LinkedHashMap<>();
 

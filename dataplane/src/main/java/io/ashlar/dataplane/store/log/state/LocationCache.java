@@ -34,6 +34,10 @@ public final class LocationCache implements AutoCloseable {
         started = true;
     }
 
+    boolean isStarted() {
+        return started;
+    }
+
     /** Returns false if the server has no memory for locations. */
     public boolean isEnabled() {
         return memory.isEnabled();

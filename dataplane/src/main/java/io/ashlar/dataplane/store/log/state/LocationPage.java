@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.log.state;
 
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
@@ -12,8 +13,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * A map page without checksums and seqs, in 6 bytes for each block. A read finds the checksum in
- * the block's {@link BlockTag}. A write needs only the location of the block that it replaces.
+ * A map page without checksums and seqs, in 7 bytes for each block. A read finds the checksum in
+ * the block's {@link BlockTag}. A write needs only the location of the block that it replaces, and
+ * to know which snapshots see that block ({@link SnapshotIntervals}).
  *
  * <p>The page also holds the whole entries of up to 16 blocks that have changed since it was last
  * stored in full, so that a checkpoint can store its delta. Everything else needs the {@link
@@ -22,7 +24,7 @@ import java.nio.ByteOrder;
  * <p>A location has the log offset / 8 in its low 43 bits, and a code for the encoded length in the
  * others. A block without data has a value below that of any offset.
  */
-public final class LocationPage extends CachedPage {
+public final class LocationPage extends EntryPage {
 
     static final int MAX_CHANGES = 16;
 
@@ -40,10 +42,12 @@ public final class LocationPage extends CachedPage {
     /** A change is a seq above the block's index in 8 bytes, and a checksum. */
     private static final int CHANGE_BYTES = Long.BYTES + Integer.BYTES;
 
-    private static final int NEWEST_AT = Blocks.PER_PAGE * LOCATION_BYTES;
+    private static final int INTERVALS_AT = Blocks.PER_PAGE * LOCATION_BYTES;
+    private static final int NEWEST_AT = INTERVALS_AT + Blocks.PER_PAGE;
     private static final int CHANGED_AT = NEWEST_AT + Long.BYTES;
     private static final int POSITION_AT = CHANGED_AT + Integer.BYTES;
-    private static final int CHANGES_AT = POSITION_AT + Integer.BYTES;
+    private static final int GENERATION_AT = POSITION_AT + Integer.BYTES;
+    private static final int CHANGES_AT = GENERATION_AT + Integer.BYTES;
 
     /** The size of a page in off-heap memory, in bytes. */
     static final int MEMORY = CHANGES_AT + MAX_CHANGES * CHANGE_BYTES;
@@ -67,6 +71,7 @@ public final class LocationPage extends CachedPage {
         }
         chunk.set(JAVA_LONG_UNALIGNED, offset(NEWEST_AT), page.newest());
         chunk.set(JAVA_INT_UNALIGNED, offset(CHANGED_AT), page.changed());
+        chunk.set(JAVA_INT_UNALIGNED, offset(GENERATION_AT), map().intervals().generation());
     }
 
     static boolean canHold(MapPage page) {
@@ -118,6 +123,7 @@ public final class LocationPage extends CachedPage {
         long to = offset(index * LOCATION_BYTES);
         chunk.set(JAVA_INT_UNALIGNED, to, (int) location);
         chunk.set(JAVA_SHORT_UNALIGNED, to + Integer.BYTES, (short) (location >>> 32));
+        chunk.set(JAVA_BYTE, offset(INTERVALS_AT + index), map().intervals().of(seq));
     }
 
     public byte kind(int index) {
@@ -152,6 +158,26 @@ public final class LocationPage extends CachedPage {
     @Override
     public int changed() {
         return chunk.get(JAVA_INT_UNALIGNED, offset(CHANGED_AT));
+    }
+
+    /** Returns whether {@link #seqBound} may be used. */
+    boolean hasSeqBounds() {
+        return map().intervals().isCurrent(chunk.get(JAVA_INT_UNALIGNED, offset(GENERATION_AT)));
+    }
+
+    @Override
+    long seqBound(int index) {
+        return map().intervals().end(chunk.get(JAVA_BYTE, offset(INTERVALS_AT + index)));
+    }
+
+    /** Returns whether a block is among the changes, which must be in memory. */
+    boolean isChanged(int index) {
+        for (int change = 0; change < changed(); change++) {
+            if (index(change) == index) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns false if the stored delta is too long to be in memory. Such a page is clean. */

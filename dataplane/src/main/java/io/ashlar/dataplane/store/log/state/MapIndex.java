@@ -51,6 +51,10 @@ public final class MapIndex {
     private static final int NEWEST = 16;
     private static final int CHECKSUM = 24;
     private static final int CHANGES_CHECKSUM = 28;
+
+    /** The position of the number of selected blocks in an entry's first word. */
+    private static final int SELECTED_SHIFT = 56;
+
     private static final int AT_BITS = 44;
     private static final long AT_MASK = (1L << AT_BITS) - 1;
     private static final ValueLayout.OfLong U64 =
@@ -158,13 +162,25 @@ public final class MapIndex {
         if (whole == 0 && newest == 0 && changes == 0) {
             return null;
         }
+        int selected = (int) (whole >>> SELECTED_SHIFT);
+        if (selected > 0) { // a reference has its blocks in the fields of a delta
+            return new StoredPage(
+                    whole & (1L << SELECTED_SHIFT) - 1,
+                    entries.get(U32, at + CHECKSUM),
+                    0,
+                    0,
+                    0,
+                    newest,
+                    new Selection(selected, changes, entries.get(U32, at + CHANGES_CHECKSUM)));
+        }
         return new StoredPage(
                 whole,
                 entries.get(U32, at + CHECKSUM),
                 (changes & AT_MASK) << 3,
                 (int) (changes >>> AT_BITS),
                 entries.get(U32, at + CHANGES_CHECKSUM),
-                newest);
+                newest,
+                Selection.NONE);
     }
 
     /**
@@ -230,11 +246,15 @@ public final class MapIndex {
 
     private static void write(MemorySegment entries, int page, StoredPage now) {
         long at = offset(page);
-        entries.set(U64, at, now.at());
-        entries.set(U64, at + CHANGES, (long) now.changed() << AT_BITS | now.changesAt() >>> 3);
+        Selection selected = now.selected();
+        entries.set(U64, at, (long) selected.count() << SELECTED_SHIFT | now.at());
+        entries.set(
+                U64,
+                at + CHANGES,
+                (long) now.changed() << AT_BITS | now.changesAt() >>> 3 | selected.low());
         entries.set(U64, at + NEWEST, now.newest());
         entries.set(U32, at + CHECKSUM, now.checksum());
-        entries.set(U32, at + CHANGES_CHECKSUM, now.changesChecksum());
+        entries.set(U32, at + CHANGES_CHECKSUM, now.changesChecksum() | selected.high());
     }
 
     private void count(StoredPage page, int sign) {

@@ -33,7 +33,7 @@ import java.util.Optional;
  * last stored in full. If few blocks have changed, a checkpoint stores only their entries, as a
  * delta ({@link #changes}).
  */
-public final class MapPage extends CachedPage {
+public final class MapPage extends EntryPage {
 
     /**
      * The value in the checksum field that marks a block as lost because its map page was damaged.
@@ -130,6 +130,11 @@ public final class MapPage extends CachedPage {
     }
 
     @Override
+    long seqBound(int index) {
+        return seq(index);
+    }
+
+    @Override
     public int encodedBytes(int index) {
         long word = first(index);
         return (word & ENCODED) == 0
@@ -173,6 +178,10 @@ public final class MapPage extends CachedPage {
         long offset = (long) index << 4;
         words.set(WORD, offset, firstWord(kind, seq, at, encodedBytes));
         words.set(WORD, offset + Long.BYTES, secondWord(seq, checksum));
+        markChanged(index);
+    }
+
+    private void markChanged(int index) {
         long bits = maskAt(index >>> 6);
         words.set(WORD, bits, words.get(WORD, bits) | 1L << index);
     }
@@ -257,6 +266,14 @@ public final class MapPage extends CachedPage {
     void fill(byte[] bytes) {
         MemorySegment.copy(bytes, 0, words, JAVA_BYTE, 0, Blocks.SIZE);
         forgetChanges();
+    }
+
+    /** Copies some entries of another page's full copy. They count as changed. */
+    void select(byte[] bytes, Selection selected) {
+        for (int index : selected.indexes().toArray()) {
+            MemorySegment.copy(bytes, index << 4, words, JAVA_BYTE, (long) index << 4, BLOCK_BYTES);
+            markChanged(index);
+        }
     }
 
     /** Clears the delta bitmap, after the page was stored in full. */

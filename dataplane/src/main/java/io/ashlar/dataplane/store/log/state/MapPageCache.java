@@ -131,6 +131,7 @@ public final class MapPageCache implements AutoCloseable {
                 discardChanges(located);
                 locations.remove(located);
             }
+            case ReferencePage reference -> discardChanges(reference);
         }
     }
 

@@ -98,9 +98,13 @@ public final class MirrorState {
         image.pages().forEach(page -> plain.add(page.number(), page.number() + 1));
     }
 
-    /** Records that a block version has moved to another offset, or is lost. */
-    public void move(long block, BlockEntry moved, long at) {
-        if (versions.hasLayers()) {
+    /**
+     * Records that a block version has moved to another offset, or is lost.
+     *
+     * @param current whether it is known to be the block's current version
+     */
+    public void move(long block, BlockEntry moved, long at, boolean current) {
+        if (versions.hasLayers() && !current) {
             versions.move(block, moved, at);
         } else {
             map.put(block, moved, at);

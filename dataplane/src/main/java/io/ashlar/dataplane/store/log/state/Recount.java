@@ -89,10 +89,10 @@ public final class Recount {
             return;
         }
         map.prefetch(number + PREFETCH_PAGES);
-        CachedPage cached = map.cached(number);
+        EntryPage cached = map.cached(number) instanceof EntryPage entries ? entries : null;
         MapPage borrowed = cached == null ? map.borrow(number).orElse(null) : null;
         // A page that cannot be borrowed must be marked lost before its blocks may be freed.
-        CachedPage page = cached != null ? cached : borrowed != null ? borrowed : map.page(number);
+        EntryPage page = cached != null ? cached : borrowed != null ? borrowed : map.page(number);
         for (int i = 0; i < Blocks.PER_PAGE; i++) {
             count(page.at(i), page.encodedBytes(i), 1);
         }

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.log.state;
 
+import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.id.KnownIds;
 import io.ashlar.common.id.SnapshotId;
@@ -15,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +61,7 @@ public final class SnapshotVersions {
 
     private final Device device;
     private final BlockMap head;
+    private final SnapshotJournal journal;
     private final List<BlockMap> maps = new ArrayList<>();
     private final List<BlockMap> layers = new CopyOnWriteArrayList<>();
     private final VersionCounts counts = new VersionCounts();
@@ -88,12 +91,17 @@ public final class SnapshotVersions {
     SnapshotVersions(Device device, BlockMap head) {
         this.device = device;
         this.head = head;
+        this.journal = new SnapshotJournal(device, head, this);
         maps.add(head);
         head.countIn(counts);
     }
 
     VersionCounts counts() {
         return counts;
+    }
+
+    public SnapshotJournal journal() {
+        return journal;
     }
 
     // ---- snapshots ----
@@ -163,9 +171,65 @@ public final class SnapshotVersions {
      * Preserves a block's current version if a snapshot needs it. Call this before replacing it.
      */
     public void keep(long block) {
-        if (newest != 0) {
+        if (newest != 0 && !keepWithLocations(block)) {
             keep(block, newest);
         }
+    }
+
+    /** Like {@link #keep(long)}, but returns false if that needs the whole page. */
+    private boolean keepWithLocations(long block) {
+        int number = (int) (block / Blocks.PER_PAGE);
+        int index = BlockMap.indexOf(block);
+        LocationPage page = head.locations(number);
+        if (page == null || !head.locationsSuffice(number, 1)) {
+            return false;
+        }
+        if (!isShared(page, index)) {
+            return true;
+        }
+        Optional<StoredPage> reference = journal.extended(page, index);
+        reference.ifPresent(more -> {
+            counts.kept(page, index);
+            (hasLayers() ? layers.getFirst() : addLayer()).putReference(page, index, more);
+        });
+        return reference.isPresent();
+    }
+
+    private boolean isShared(LocationPage page, int index) {
+        return newest != 0 && page.hasEntry(index) && page.seqBound(index) <= newest;
+    }
+
+    /**
+     * Returns the log ranges for which writing data to the blocks of a page would wait for the
+     * disk. It leaves out the higher layers, which few writes need.
+     */
+    public List<LogRange> uncachedRangesToWrite(int number, BlockRange range) {
+        if (writesWithLocations(number, range)) {
+            return List.of();
+        }
+        int needed = Math.min(maps.size(), newest == 0 ? 1 : firstOrdinary() + 2);
+        List<LogRange> ranges = new ArrayList<>(0);
+        for (int i = 0; i < needed; i++) {
+            ranges.addAll(maps.get(i).uncachedRanges(number));
+        }
+        return List.copyOf(ranges);
+    }
+
+    /** Returns whether a page's locations suffice to write its part of a range. */
+    private boolean writesWithLocations(int number, BlockRange range) {
+        LocationPage page = head.locations(number);
+        if (page == null || !head.locationsSuffice(number, range.count())) {
+            return false;
+        }
+        for (long block = range.first(); block < range.end(); block++) {
+            int index = BlockMap.indexOf(block);
+            if (block / Blocks.PER_PAGE == number
+                    && isShared(page, index)
+                    && journal.extended(page, index).isEmpty()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Preserves a block's version before a repair, but only if its exact seq is unknown. */
@@ -181,13 +245,32 @@ public final class SnapshotVersions {
         long seq = page.seq(index);
         if ((seq > 0 && seq <= upTo) || page.unsure(index)) {
             counts.kept(page, index);
-            BlockMap layer = layerFor(block);
-            int before = layer.used();
-            layer.put(block, page.entry(index), page.at(index));
-            if (!page.isOfRun()) { // nothing was reserved for a run
-                reserved(Math.max(0, reserved + before - layer.used()));
-            }
+            putOld(page, index);
+            journal.bypassed(page);
         }
+    }
+
+    /** Copies an entry to a layer other than the journal. */
+    void putOld(MapPage page, int index) {
+        long block = (long) page.number() * Blocks.PER_PAGE + index;
+        BlockMap layer = layerFor(block);
+        int before = layer.used();
+        layer.put(block, page.entry(index), page.at(index));
+        if (!page.isOfRun()) { // nothing was reserved for a run
+            reserved(Math.max(0, reserved + before - layer.used()));
+        }
+    }
+
+    /** Returns the position in {@link #layers} from which on they may take any old version. */
+    private int firstOrdinary() {
+        return journal.isEnabled() ? SnapshotJournal.LAYER : 0;
+    }
+
+    private BlockMap addOrdinaryLayer() {
+        if (layers.size() < firstOrdinary()) {
+            addLayer();
+        }
+        return addLayer();
     }
 
     /**
@@ -198,9 +281,10 @@ public final class SnapshotVersions {
         MapRuns.Run run = head.runs().at(first);
         if (run != null && run.seq() <= newest) {
             layers.stream()
+                    .skip(firstOrdinary())
                     .filter(layer -> layer.nextWithEntries(first, end) == end)
                     .findFirst()
-                    .orElseGet(this::addLayer)
+                    .orElseGet(this::addOrdinaryLayer)
                     .put(run.over(first, end));
         }
     }
@@ -270,17 +354,16 @@ public final class SnapshotVersions {
         int index = BlockMap.indexOf(block);
         MapPage now = head.page(number);
         int last = now.layer();
-        if (last < layers.size() && isFree(layers.get(last).loaded(number), index)) {
-            return layers.get(last);
+        int first = Math.min(firstOrdinary(), layers.size());
+        if (first + last < layers.size()
+                && isFree(layers.get(first + last).loaded(number), index)) {
+            return layers.get(first + last);
         }
-        int found = find(last, number, index);
-        if (found == layers.size()) {
-            addLayer();
-        }
+        int found = find(layers.subList(first, layers.size()), last, number, index);
         if (now != head.empty()) {
             now.layer(found);
         }
-        return layers.get(found);
+        return first + found < layers.size() ? layers.get(first + found) : addOrdinaryLayer();
     }
 
     private static boolean isFree(@Nullable MapPage page, int index) {
@@ -291,7 +374,7 @@ public final class SnapshotVersions {
      * Searches for a free layer, preferring one with the page in memory and then one without the
      * page. The search is circular, because the oldest snapshot is usually deleted first.
      */
-    private int find(int last, int number, int index) {
+    private static int find(List<BlockMap> layers, int last, int number, int index) {
         int count = layers.size();
         for (int i = 1; i <= count; i++) {
             int next = (last + i) % count;
@@ -447,6 +530,11 @@ public final class SnapshotVersions {
         return next < snapshotSeqs.length && snapshotSeqs[next] < until;
     }
 
+    /** Returns false if no layer can have a version with this seq. */
+    public boolean mayBeOld(long seq) {
+        return seq <= newest || device.needingPrune.contains(this);
+    }
+
     /** Returns the page that maps a block to this log offset, or null if that data is dead. */
     public @Nullable MapPage pagePointingTo(long block, long at) {
         int index = BlockMap.indexOf(block);
@@ -542,6 +630,7 @@ public final class SnapshotVersions {
     public void end() {
         reserved(0);
         device.needingPrune.remove(this);
+        device.needingMerge.remove(journal);
     }
 
     /** Returns the number of additional map pages that a new snapshot must reserve. */
@@ -559,9 +648,13 @@ public final class SnapshotVersions {
     /**
      * Sets the pages reserved for future old versions, so that trims still work on a full device.
      */
-    private void reserved(int pages) {
+    void reserved(int pages) {
         device.segments.countReservedPages(pages - reserved);
         reserved = pages;
+    }
+
+    int reservedPages() {
+        return reserved;
     }
 
     MapRoot.SnapshotsImage image() {

@@ -12,7 +12,8 @@ import java.util.Optional;
 
 /**
  * The location of a block map page in the log. A stored page consists of its last full copy, and a
- * delta with the entries that have changed since that copy.
+ * delta with the entries that have changed since that copy. A page of the {@link SnapshotJournal}
+ * may instead be a reference, which selects entries of the full copy of another page.
  *
  * @param at the offset of the full copy; 0 if the page is lost, or consists of a delta alone
  * @param checksum the CRC32C of the full copy
@@ -20,26 +21,42 @@ import java.util.Optional;
  * @param changed the number of blocks in the delta
  * @param changesChecksum the CRC32C of the delta
  * @param newest an upper bound for the sequence numbers in the page, or {@link #ANY} if unknown
+ * @param selected the selected blocks; none unless this is a reference
  */
 public record StoredPage(
-        long at, int checksum, long changesAt, int changed, int changesChecksum, long newest) {
+        long at,
+        int checksum,
+        long changesAt,
+        int changed,
+        int changesChecksum,
+        long newest,
+        Selection selected) {
 
     static final long ANY = Long.MAX_VALUE;
 
     /** A page whose content is lost. */
-    static final StoredPage LOST = new StoredPage(0, 0, 0, 0, 0, ANY);
+    static final StoredPage LOST = new StoredPage(0, 0, 0, 0, 0, ANY, Selection.NONE);
 
     /** A page that has not been stored yet. */
-    static final StoredPage NOTHING = new StoredPage(0, 0, 0, 0, 0, 0);
+    static final StoredPage NOTHING = new StoredPage(0, 0, 0, 0, 0, 0, Selection.NONE);
 
     /** Returns the location of a full copy without a delta. */
     static StoredPage whole(long at, int checksum, long newest) {
-        return new StoredPage(at, checksum, 0, 0, 0, newest);
+        return new StoredPage(at, checksum, 0, 0, 0, newest, Selection.NONE);
     }
 
     /** Returns the same full copy with another delta. */
     StoredPage with(long newChangesAt, int blocks, int sum, long newNewest) {
-        return new StoredPage(at, checksum, newChangesAt, blocks, sum, newNewest);
+        return new StoredPage(at, checksum, newChangesAt, blocks, sum, newNewest, Selection.NONE);
+    }
+
+    /** Returns a reference that also selects a block with at most this seq. */
+    StoredPage selecting(int index, long seq) {
+        return new StoredPage(at, checksum, 0, 0, 0, Math.max(newest, seq), selected.with(index));
+    }
+
+    boolean isReference() {
+        return selected.count() > 0;
     }
 
     StoredPage withoutChanges() {
@@ -78,7 +95,9 @@ public record StoredPage(
     }
 
     private void fill(MapPage page, byte[] whole, byte[] changes) {
-        if (at != 0) {
+        if (isReference()) {
+            page.select(whole, selected);
+        } else if (at != 0) {
             page.fill(whole);
         }
         if (changed > 0) {

@@ -22,6 +22,7 @@ final class VersionCounts {
     private static final int ALL_PAGES = Integer.MAX_VALUE;
     private static final int[] NO_BLOCKS = {};
 
+    private final SnapshotIntervals intervals = new SnapshotIntervals();
     private List<SnapshotId> snapshots = List.of();
 
     /** The seqs of the snapshots, sorted. */
@@ -50,7 +51,10 @@ final class VersionCounts {
     /** The spans that end before the newest snapshot. Writes do not change them. */
     private @Nullable List<MirrorSpace.Span> summary;
 
-    /** Returns whether the counts depend on seqs, which a {@link LocationPage} lacks. */
+    SnapshotIntervals intervals() {
+        return intervals;
+    }
+
     boolean hasSnapshots() {
         return seqs.length > 0;
     }
@@ -98,17 +102,17 @@ final class VersionCounts {
      * Called before an entry of the current map is replaced. {@code at} is 0 if the new one has no
      * data.
      */
-    void replacing(CachedPage page, int index, long seq, long at) {
+    void replacing(EntryPage page, int index, long seq, long at) {
         if (page.number() >= nextPage) {
             return;
         }
-        long before = hasSnapshots() ? ((MapPage) page).seq(index) : 0;
+        int before = firstFrom(page.seqBound(index));
         int first = firstFrom(seq);
-        if (seq != before && first < seqs.length) {
+        if (first != before && first < seqs.length) {
             reset(); // a copied or repaired version also changes which snapshots need the old ones
             return;
         }
-        current[firstFrom(before)] -= Long.signum(page.at(index));
+        current[before] -= Long.signum(page.at(index));
         current[first] += Long.signum(at);
         highestSeq = Math.max(highestSeq, seq);
         cached = null;
@@ -118,9 +122,9 @@ final class VersionCounts {
      * Called when a current version becomes an old one, because a change after the newest snapshot
      * replaces it.
      */
-    void kept(MapPage page, int index) {
+    void kept(EntryPage page, int index) {
         if (page.number() < nextPage && page.at(index) != 0) {
-            countOld(page.seq(index), Long.MAX_VALUE, 1);
+            countOld(page.seqBound(index), Long.MAX_VALUE, 1);
         }
     }
 
@@ -150,6 +154,7 @@ final class VersionCounts {
         int[][] oldBefore = old;
         snapshots = sorted.stream().map(Cut::snapshot).toList();
         seqs = sorted.stream().mapToLong(cut -> cut.at().seq()).toArray();
+        intervals.snapshots(seqs);
         allocate();
         long newest = before.length == 0 ? 0 : before[before.length - 1];
         long latest = Math.max(highestSeq, newest);

@@ -10,9 +10,11 @@ import io.ashlar.dataplane.store.log.format.RecordType;
 import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.CachedPage;
 import io.ashlar.dataplane.store.log.state.Device;
+import io.ashlar.dataplane.store.log.state.EntryPage;
 import io.ashlar.dataplane.store.log.state.MapIndex;
 import io.ashlar.dataplane.store.log.state.MapPage;
 import io.ashlar.dataplane.store.log.state.MirrorState;
+import io.ashlar.dataplane.store.log.state.ReferencePage;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -139,17 +141,21 @@ public final class Checkpoint {
             return; // already stored by prepare()
         }
         BlockMap map = page.map();
-        if (page instanceof MapPage whole && !map.changesSuffice(whole)) {
-            byte[] bytes = whole.toBytes();
-            int sum = Checksum.ofBlock(bytes, 0);
-            long at = append(map, RecordType.MAP_PAGE, page.number(), 1, bytes, sum);
-            map.storedWhole(whole, at, sum);
-        } else {
-            byte[] changes = page.changes();
-            int sum = Checksum.of(changes, 0, changes.length);
-            int count = page.changed();
-            long at = append(map, RecordType.MAP_CHANGES, page.number(), count, changes, sum);
-            map.storedChanges(page, at, sum);
+        switch (page) {
+            case ReferencePage reference -> map.store(reference);
+            case MapPage whole when !map.changesSuffice(whole) -> {
+                byte[] bytes = whole.toBytes();
+                int sum = Checksum.ofBlock(bytes, 0);
+                long at = append(map, RecordType.MAP_PAGE, page.number(), 1, bytes, sum);
+                map.storedWhole(whole, at, sum);
+            }
+            case EntryPage changed -> {
+                byte[] changes = changed.changes();
+                int sum = Checksum.of(changes, 0, changes.length);
+                int count = changed.changed();
+                long at = append(map, RecordType.MAP_CHANGES, page.number(), count, changes, sum);
+                map.storedChanges(changed, at, sum);
+            }
         }
     }
 

@@ -158,7 +158,11 @@ public final class Replay {
         for (int i = 0; i < record.blocks(); i++) {
             BlockEntry entry = BlockEntry.read(body);
             boolean data = entry.kind() == BlockEntry.DATA;
-            mirror.move(record.first() * Blocks.PER_PAGE + entry.index(), entry, data ? next : 0);
+            mirror.move(
+                    record.first() * Blocks.PER_PAGE + entry.index(),
+                    entry,
+                    data ? next : 0,
+                    record.movesCurrent());
             next += data ? entry.storedBytes() + tagBytes : 0;
         }
     }
