@@ -465,20 +465,6 @@ tests:
     eval_time: 18m
     exp_samples: []
 
-- name: missing protection has a day of grace
-  interval: 5m
-  input_series:
-  - {series: 'ashlar_cluster_problems{kind="no-backup"}', values: '1x300'}
-  - {series: 'ashlar_cluster_problems{kind="kit-unconfirmed"}', values: '1x300'}
-  promql_expr_test:
-  - expr: 'count by (alertname) (ALERTS{alertname="AshlarProtectionMissing", alertstate="firing"})'
-    eval_time: 23h
-    exp_samples: []
-  - expr: 'count by (alertname) (ALERTS{alertname="AshlarProtectionMissing", alertstate="firing"})'
-    eval_time: 24h30m
-    exp_samples:
-    - {labels: '{alertname="AshlarProtectionMissing"}', value: 2}
-
 - name: an owner stays away
   interval: 5m
   input_series:

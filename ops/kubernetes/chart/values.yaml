@@ -19,6 +19,9 @@ tls:
   # A Secret with tls.crt, tls.key and ca.crt, for mutual TLS with the daemons.
   # Default in mode cluster: ashlar-credentials, which the chart creates.
   secretName: ""
+  # The same for the node plugins, whose certificate should have the DNS name csi-node.role.ashlar.
+  # Default: ashlar-node-credentials, if the chart has created it, and otherwise secretName.
+  nodeSecretName: ""
   # A Secret with sealing.key, which encrypts the secrets in the mapping tables. It needs TLS.
   # Default: ashlar-credentials, if that has the certificate.
   sealingKeySecretName: ""

@@ -473,13 +473,21 @@ groups:
       description: Damage would go unnoticed. Check the runners and the store.
       command: ashlar status
   - alert: AshlarProtectionMissing
-    expr: max by (kind) (ashlar_cluster_problems{kind=~"no-backup|kit-unconfirmed|locks-not-extended"}) > 0
+    expr: max by (kind) (ashlar_cluster_problems{kind=~"no-backup|kit-unconfirmed|master-key-unsaved|locks-not-extended"}) > 0
     for: 1d
     labels: {severity: warning}
     annotations:
       summary: "Recent backups, a copy of a recovery kit, or the locks of a bucket are missing ({{ $labels.kind }})"
       description: Data could not be restored if the cluster were lost.
       command: ashlar status
+  - alert: AshlarVolumesNotEncrypted
+    expr: max(ashlar_cluster_problems{kind="not-encrypted"}) > 0
+    for: 1d
+    labels: {severity: warning}
+    annotations:
+      summary: Encryption is on, but older volumes are not encrypted
+      description: Replace each with a clone, which is encrypted.
+      command: ashlar encryption show
   - alert: AshlarOwnerAbsent
     expr: max(ashlar_cluster_problems{kind="owner-absent"}) > 0
     for: 1h

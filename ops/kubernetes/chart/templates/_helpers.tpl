@@ -77,6 +77,27 @@ ashlar-credentials
 {{- end }}
 {{- end }}
 
+{{- define "ashlar.generatedNodeSecret" -}}
+ashlar-node-credentials
+{{- end }}
+
+{{/*
+The name of the Secret with the node plugins' certificate. The chart can create one only together with the CA,
+whose key it discards. Without access to the cluster, it cannot know whether that CA is new.
+*/}}
+{{- define "ashlar.nodeTlsSecret" -}}
+{{- $shared := include "ashlar.tlsSecret" . }}
+{{- $own := include "ashlar.generatedNodeSecret" . }}
+{{- if .Values.tls.nodeSecretName }}
+  {{- .Values.tls.nodeSecretName }}
+{{- else if and (eq .Values.mode "cluster") (eq $shared (include "ashlar.generatedSecret" .)) (include "ashlar.seesCluster" .)
+      (or (not (lookup "v1" "Secret" .Release.Namespace $shared)) (lookup "v1" "Secret" .Release.Namespace $own)) }}
+  {{- $own }}
+{{- else }}
+  {{- $shared }}
+{{- end }}
+{{- end }}
+
 {{/* Empty without access to the cluster, as in 'helm template'. With it, even an empty list is found. */}}
 {{- define "ashlar.seesCluster" -}}
 {{- if lookup "v1" "ConfigMap" .Release.Namespace "" }}true{{ end }}
@@ -231,22 +252,33 @@ startupProbe:
 {{- end }}
 
 {{- define "ashlar.tlsVolume" -}}
+{{- include "ashlar.tlsVolumeOf" (dict "tls" (include "ashlar.tlsSecret" .) "sealing" (include "ashlar.sealingSecret" .)) }}
+{{- end }}
+
+{{/* A node plugin with a certificate of its own gets the sealing key only for the key of its NVMe host. */}}
+{{- define "ashlar.nodeTlsVolume" -}}
+{{- $tls := include "ashlar.nodeTlsSecret" . }}
+{{- $seals := or (eq $tls (include "ashlar.tlsSecret" .)) (has .Values.node.nvmeAuth (list "dhchap" "tls")) }}
+{{- include "ashlar.tlsVolumeOf" (dict "tls" $tls "sealing" (ternary (include "ashlar.sealingSecret" .) "" $seals)) }}
+{{- end }}
+
+{{- define "ashlar.tlsVolumeOf" -}}
 - name: tls
-  {{- if include "ashlar.sealingSecret" . }}
+  {{- if .sealing }}
   projected:
     defaultMode: 288 # 0440
     sources:
       - secret:
-          name: {{ include "ashlar.tlsSecret" . | quote }}
+          name: {{ quote .tls }}
           items:
             {{- include "ashlar.tlsItems" . | nindent 12 }}
       - secret:
-          name: {{ include "ashlar.sealingSecret" . | quote }}
+          name: {{ quote .sealing }}
           items:
             - {key: sealing.key, path: sealing.key}
   {{- else }}
   secret:
-    secretName: {{ include "ashlar.tlsSecret" . | quote }}
+    secretName: {{ quote .tls }}
     defaultMode: 288 # 0440
     items:
       {{- include "ashlar.tlsItems" . | nindent 6 }}

@@ -1,6 +1,8 @@
 {{- $name := include "ashlar.generatedSecret" . }}
 {{- if and (eq .Values.mode "cluster") (eq $name (include "ashlar.tlsSecret" .)) }}
 {{- $data := (lookup "v1" "Secret" .Release.Namespace $name).data }}
+{{- $nodeName := include "ashlar.generatedNodeSecret" . }}
+{{- $nodeData := (lookup "v1" "Secret" .Release.Namespace $nodeName).data }}
 {{- if not $data }}
   {{- /* The CA's key is discarded, so no other certificate can ever get access. */}}
   {{- $days := 18250 }}
@@ -12,8 +14,10 @@
         "tls.crt" (b64enc $own.Cert)
         "tls.key" (b64enc $own.Key)
         "sealing.key" (b64enc (randBytes 32)) }}
+  {{- $node := genSignedCertWithKey "ashlar-node" nil (list "csi-node.role.ashlar") $days $ca (genPrivateKey "ecdsa") }}
+  {{- $nodeData = dict "ca.crt" (b64enc $ca.Cert) "tls.crt" (b64enc $node.Cert) "tls.key" (b64enc $node.Key) }}
 {{- end -}}
-# The certificate and the sealing key that all pods share. Like the data, they outlive the release.
+# The certificate and the sealing key that the pods share. Like the data, they outlive the release.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -23,4 +27,17 @@ metadata:
 immutable: true # 'helm template' cannot see the Secret, and its new keys must not replace those in use
 data:
   {{- toYaml $data | nindent 2 }}
+{{- if eq $nodeName (include "ashlar.nodeTlsSecret" .) }}
+---
+# The node plugins' certificate, which imposes their role. A node can read every Secret that one of its pods uses.
+apiVersion: v1
+kind: Secret
+metadata:
+  {{- include "ashlar.objectMeta" (list . "node-credentials") | nindent 2 }}
+  annotations:
+    helm.sh/resource-policy: keep
+immutable: true
+data:
+  {{- toYaml $nodeData | nindent 2 }}
+{{- end }}
 {{- end }}

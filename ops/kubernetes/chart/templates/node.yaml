@@ -177,5 +177,5 @@ spec:
             path: /lib/modules
         {{- end }}
         {{- if include "ashlar.tlsSecret" . }}
-        {{- include "ashlar.tlsVolume" . | nindent 8 }}
+        {{- include "ashlar.nodeTlsVolume" . | nindent 8 }}
         {{- end }}

@@ -84,6 +84,9 @@
   {{- end }}
 {{- end }}
 
+{{- if and $values.tls.nodeSecretName (not (include "ashlar.tlsSecret" .)) }}
+  {{- fail "tls.nodeSecretName needs tls.secretName" }}
+{{- end }}
 {{- if and $values.tls.sealingKeySecretName (not (include "ashlar.tlsSecret" .)) }}
   {{- fail "tls.sealingKeySecretName needs tls.secretName" }}
 {{- end }}

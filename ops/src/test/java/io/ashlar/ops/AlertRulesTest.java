@@ -82,10 +82,11 @@ class AlertRulesTest {
 
     @Test
     void everyAlertHasATestAndIsInTheManual() throws IOException {
-        for (String file : List.of("metrics/alerts.test.yaml", "docs/reference/metrics.md")) {
+        String tests = read("metrics/alerts.test.yaml") + read("metrics/daily-alerts.test.yaml");
+        for (String text : List.of(tests, read("docs/reference/metrics.md"))) {
             Set<String> missing = new TreeSet<>(find("alert: (\\w+)", read("metrics/alerts.yaml")));
-            missing.removeAll(find("(Ashlar\\w+)", read(file)));
-            assertEquals(Set.of(), missing, file);
+            missing.removeAll(find("(Ashlar\\w+)", text));
+            assertEquals(Set.of(), missing, text.lines().findFirst().orElseThrow());
         }
     }
 }

@@ -78,6 +78,7 @@ class ArrowsTest {
                     "volume.image",
                     "agent",
                     "machine.setup",
+                    "secret",
                     "health.support",
                     "health.api",
                     "backup.api",
@@ -95,6 +96,7 @@ class ArrowsTest {
                     "replication.cli",
                     "host.cli",
                     "health.cli",
+                    "secret.cli",
                     "machine.cli",
                     "kubernetes.cli",
                     "cli");

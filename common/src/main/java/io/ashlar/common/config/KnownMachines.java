@@ -6,7 +6,7 @@ import java.security.PublicKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A process's view of the list of machines in its TLS directory. Thread-safe. */
@@ -17,11 +17,14 @@ final class KnownMachines {
     private final List<Runnable> actions = new CopyOnWriteArrayList<>();
     private volatile MachineList list;
 
-    /** The first role of each key that this process has seen. Guarded by the watch. */
-    private final Map<String, Machine.Role> seen = new HashMap<>();
+    /**
+     * The machine that had each key that this process has seen, as it was last listed. Guarded by
+     * the watch.
+     */
+    private final Map<String, Machine> seen = new HashMap<>();
 
-    /** The keys that no longer have that role. */
-    private volatile Set<String> revoked = Set.of();
+    /** The present machine of each of those keys; empty if it is no longer listed in its role. */
+    private volatile Map<String, Optional<Machine>> owners = Map.of();
 
     KnownMachines(Path directory) {
         this.directory = directory;
@@ -55,11 +58,18 @@ final class KnownMachines {
             throw StorageException.invalid(
                     directory.resolve(MachineList.FILE) + " is older than the list in use");
         }
-        list.machines().forEach(one -> seen.putIfAbsent(one.key(), one.role()));
-        Map<String, Machine.Role> gone = new HashMap<>(seen);
-        next.machines().forEach(one -> gone.remove(one.key(), one.role()));
+        list.machines().forEach(one -> list.keysOf(one).forEach(key -> seen.putIfAbsent(key, one)));
+        Map<String, Optional<Machine>> found = new HashMap<>();
+        seen.forEach((key, owner) ->
+                found.put(
+                        key,
+                        list.keysOf(owner).stream()
+                                .flatMap(own -> next.withFingerprint(own).stream())
+                                .filter(one -> one.role() == owner.role())
+                                .findFirst()));
+        found.forEach((key, owner) -> owner.ifPresent(one -> seen.put(key, one)));
         // Before the list, so that a removed key never looks like one of an outside authority.
-        revoked = Set.copyOf(gone.keySet());
+        owners = Map.copyOf(found);
         list = next;
         actions.forEach(Runnable::run);
         return "version %s of the list of machines".formatted(next.version());
@@ -75,7 +85,15 @@ final class KnownMachines {
         return list.withKey(key).filter(one -> one.role() == role).isPresent();
     }
 
+    /** A replaced key is not revoked, so its open connections last until its machine is removed. */
     boolean revoked(PublicKey key) {
-        return !revoked.isEmpty() && revoked.contains(Machine.fingerprint(key));
+        return !owners.isEmpty()
+                && Optional.<Machine>empty().equals(owners.get(Machine.fingerprint(key)));
+    }
+
+    /** Returns the machine that has a key, or has replaced it since this process started. */
+    Optional<Machine> owner(PublicKey key) {
+        return list.withKey(key)
+                .or(() -> owners.getOrDefault(Machine.fingerprint(key), Optional.empty()));
     }
 }

@@ -48,7 +48,7 @@ public record Machine(
         require(
                 NAME.matcher(name).matches(),
                 "a machine's name has 1 to 63 letters, digits, '.', '_' or '-', and begins with a letter or digit");
-        require(KEY.matcher(key).matches(), "a key's fingerprint has 64 hexadecimal digits");
+        require(isFingerprint(key), "a key's fingerprint has 64 hexadecimal digits");
         require(agent.isPresent() || role == Role.HOST, "a member needs an address");
         for (HostPort address : Stream.concat(agent.stream(), api.stream()).toList()) {
             require(role == Role.MEMBER, "a host runs no daemons, so it takes no address");
@@ -89,6 +89,11 @@ public record Machine(
         return Fingerprint.of(key.getEncoded());
     }
 
+    /** Whether a text has the form of a fingerprint. */
+    public static boolean isFingerprint(String text) {
+        return KEY.matcher(text).matches();
+    }
+
     public boolean isMember() {
         return role == Role.MEMBER;
     }
@@ -97,6 +102,10 @@ public record Machine(
     public boolean mayUse(String volume) {
         return isMember()
                 || volumes.stream().anyMatch(pattern -> new Glob(pattern).matches(volume));
+    }
+
+    Machine withKey(String other) {
+        return new Machine(name, role, other, agent, api, volumes);
     }
 
     /** Returns a copy with other patterns. */
@@ -126,10 +135,14 @@ public record Machine(
                 words[2],
                 given(words[3]).map(HostPort::parse),
                 given(words[4]).map(HostPort::parse),
-                given(words[5]).map(all -> List.of(all.split(",", -1))).orElse(List.of()));
+                givenList(words[5]));
     }
 
-    private static Optional<String> given(String word) {
+    static List<String> givenList(String word) {
+        return given(word).map(all -> List.of(all.split(",", -1))).orElse(List.of());
+    }
+
+    static Optional<String> given(String word) {
         return word.equals("-") ? Optional.empty() : Optional.of(word);
     }
 }

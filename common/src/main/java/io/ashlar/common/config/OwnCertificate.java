@@ -58,7 +58,7 @@ record OwnCertificate(List<X509Certificate> chain, PrivateKey key) {
      * Checks that the private and the public key form a pair. A renewal replaces the certificate
      * file and the key file one after the other, so a reload may see only one of them changed.
      */
-    private static boolean matches(PrivateKey secret, PublicKey publicKey) {
+    static boolean matches(PrivateKey secret, PublicKey publicKey) {
         String algorithm =
                 switch (publicKey.getAlgorithm()) {
                     case "RSA" -> "SHA256withRSA";

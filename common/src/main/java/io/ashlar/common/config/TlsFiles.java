@@ -169,7 +169,12 @@ public final class TlsFiles implements Reloadable {
 
     /** Returns this machine, if it is listed. */
     public Optional<Machine> self() {
-        return machines().flatMap(list -> list.withKey(ownKey));
+        return machineWith(ownKey);
+    }
+
+    /** Returns the machine at the other end of a connection that was opened with a key. */
+    public Optional<Machine> machineWith(PublicKey key) {
+        return known.flatMap(machines -> machines.owner(key));
     }
 
     /** Calls a non-blocking action after each change of {@link #machines}. */

@@ -11,6 +11,8 @@ import java.util.regex.Pattern;
  */
 public record MasterId(String name, String print) {
 
+    static final String GENERATED = "cluster-";
+
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
     private static final Pattern PRINT = Pattern.compile("[0-9a-f]{16}");
 
@@ -20,6 +22,16 @@ public record MasterId(String name, String print) {
             throw new IllegalArgumentException(
                     "'%s:%s' is not a master key id".formatted(name, print));
         }
+    }
+
+    /** Whether both are the same key. The names may differ, because a file can rename a key. */
+    public boolean sameKey(MasterId other) {
+        return print.equals(other.print);
+    }
+
+    /** Whether it has the name of a key that a cluster has generated for itself. */
+    public boolean isGenerated() {
+        return name.matches(GENERATED + "[0-9-]{11}" + print.substring(0, 6));
     }
 
     static boolean isName(String text) {

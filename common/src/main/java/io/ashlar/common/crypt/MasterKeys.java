@@ -4,21 +4,20 @@ import io.ashlar.common.config.Reloadable;
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The master keys most recently loaded from a file. Each line has a name and a 32-byte key, in
@@ -33,21 +32,35 @@ import org.jspecify.annotations.Nullable;
 public final class MasterKeys implements Reloadable {
 
     /** An empty set of keys, with which no encrypted volume can be used. */
-    public static final MasterKeys NONE = new MasterKeys(Optional.empty(), Map.of());
+    public static final MasterKeys NONE = of(List.of());
 
     private static final Duration SCRIPT_TIME = Duration.ofSeconds(30);
-    private static final int KEY_BYTES = 32;
-    private static final int PRINT_BYTES = 8;
+
     private static final Pattern COMMENT = Pattern.compile("#.*");
     private static final Pattern SPACES = Pattern.compile("\\s+");
     private static final Pattern HEXADECIMAL = Pattern.compile("[0-9A-Fa-f]{64}");
 
     private final Optional<Path> path;
-    private volatile Map<MasterId, SecretKeySpec> keys;
+    private final AtomicReference<List<MasterKey>> keys;
+    private final Supplier<List<MasterKey>> others;
 
-    private MasterKeys(Optional<Path> path, Map<MasterId, SecretKeySpec> keys) {
+    private MasterKeys(
+            Optional<Path> path,
+            AtomicReference<List<MasterKey>> keys,
+            Supplier<List<MasterKey>> others) {
         this.path = path;
         this.keys = keys;
+        this.others = others;
+    }
+
+    /** Returns keys that come from no file. */
+    public static MasterKeys of(List<MasterKey> keys) {
+        return new MasterKeys(Optional.empty(), new AtomicReference<>(List.copyOf(keys)), List::of);
+    }
+
+    /** Returns a view that has further keys after those of the file, and follows its reloads. */
+    public MasterKeys and(Supplier<List<MasterKey>> more) {
+        return new MasterKeys(path, keys, more);
     }
 
     /**
@@ -56,12 +69,12 @@ public final class MasterKeys implements Reloadable {
      * @throws StorageException {@code INVALID}, naming the file and, where it applies, the line
      */
     public static MasterKeys open(Path path) {
-        return new MasterKeys(Optional.of(path), read(path));
+        return new MasterKeys(Optional.of(path), new AtomicReference<>(read(path)), List::of);
     }
 
-    private static Map<MasterId, SecretKeySpec> read(Path path) {
+    private static List<MasterKey> read(Path path) {
         TextFile file = KeySource.read(path, SCRIPT_TIME);
-        Map<MasterId, SecretKeySpec> keys = new LinkedHashMap<>();
+        List<MasterKey> keys = new ArrayList<>();
         Set<String> names = new HashSet<>();
         for (int i = 0; i < file.lines().size(); i++) {
             String line = COMMENT.matcher(file.lines().get(i)).replaceFirst("").strip();
@@ -75,8 +88,8 @@ public final class MasterKeys implements Reloadable {
                 if (!names.add(words[0])) {
                     throw file.wrong(i + 1, "names '" + words[0] + "' again");
                 }
-                SecretKeySpec key = key(file, i + 1, SPACES.matcher(words[1]).replaceAll(""));
-                keys.put(new MasterId(words[0], print(key)), key);
+                byte[] key = key(file, i + 1, SPACES.matcher(words[1]).replaceAll(""));
+                keys.add(new MasterKey(words[0], key));
             }
         }
         if (keys.isEmpty()) {
@@ -85,7 +98,7 @@ public final class MasterKeys implements Reloadable {
         return keys;
     }
 
-    private static SecretKeySpec key(TextFile file, int number, String text) {
+    private static byte[] key(TextFile file, int number, String text) {
         byte[] bytes;
         try {
             bytes =
@@ -95,24 +108,12 @@ public final class MasterKeys implements Reloadable {
         } catch (IllegalArgumentException e) {
             bytes = new byte[0]; // not rethrown: its message quotes part of the key
         }
-        if (bytes.length != KEY_BYTES) {
+        if (bytes.length != MasterKey.BYTES) {
             throw file.wrong(
                     number,
                     "has no key of 32 bytes after the name; 'openssl rand -hex 32' generates one");
         }
-        return new SecretKeySpec(bytes, "AES");
-    }
-
-    /** Computes a fingerprint, which reveals nothing about a random key. */
-    private static String print(SecretKeySpec key) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(key);
-            byte[] all = mac.doFinal("ashlar master key".getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(all, 0, PRINT_BYTES);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java runtime has no HMAC-SHA-256", e);
-        }
+        return bytes;
     }
 
     /**
@@ -121,23 +122,31 @@ public final class MasterKeys implements Reloadable {
      * @throws StorageException {@code LOCKED} if there is no master key
      */
     public WrappedKey wrap(VolumeKey key) {
-        Map.Entry<MasterId, SecretKeySpec> master = first();
-        String sealed = Gcm.seal(master.getValue(), key.id().toString(), key.secret());
-        return new WrappedKey(key.id(), master.getKey(), sealed);
+        return first().wrap(key);
+    }
+
+    /** Returns all loaded keys, in order. */
+    public List<MasterKey> all() {
+        return Stream.concat(keys.get().stream(), others.get().stream()).toList();
     }
 
     /** Returns the ids of all loaded keys. */
     public Set<MasterId> ids() {
-        return Set.copyOf(keys.keySet());
+        return all().stream().map(MasterKey::id).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Looks up a master key by its fingerprint, so that a renamed key is still found. */
+    public Optional<MasterKey> find(MasterId id) {
+        return all().stream().filter(key -> key.id().sameKey(id)).findFirst();
     }
 
     /** Returns the id of the key that wraps new volume keys. */
     public MasterId current() {
-        return first().getKey();
+        return first().id();
     }
 
-    private Map.Entry<MasterId, SecretKeySpec> first() {
-        return keys.entrySet().stream()
+    private MasterKey first() {
+        return all().stream()
                 .findFirst()
                 .orElseThrow(() ->
                         new StorageException(
@@ -153,10 +162,9 @@ public final class MasterKeys implements Reloadable {
      */
     public VolumeKey unwrap(WrappedKey wrapped, String subject) {
         String name = wrapped.master().name();
-        Map<MasterId, SecretKeySpec> now = keys;
-        SecretKeySpec master = byPrint(now, wrapped.master().print());
-        if (master == null) {
-            boolean other = now.keySet().stream().anyMatch(id -> id.name().equals(name));
+        Optional<MasterKey> master = find(wrapped.master());
+        if (master.isEmpty()) {
+            boolean other = ids().stream().anyMatch(id -> id.name().equals(name));
             throw new StorageException(
                     ErrorCode.LOCKED,
                     (other
@@ -165,24 +173,13 @@ public final class MasterKeys implements Reloadable {
                                     : "%s is encrypted, and master key '%s' is not %s")
                             .formatted(subject, name, where()));
         }
-        Optional<byte[]> secret = Gcm.unseal(master, wrapped.id().toString(), wrapped.sealed());
-        if (secret.isEmpty()) {
-            throw new StorageException(
-                    ErrorCode.LOCKED,
-                    "%s is encrypted, and its wrapped key is damaged: master key '%s' does not open it"
-                            .formatted(subject, name));
-        }
-        return new VolumeKey(wrapped.id(), secret.get());
-    }
-
-    /** Looks up a master key by its fingerprint, so that a renamed key is still found. */
-    private static @Nullable SecretKeySpec byPrint(
-            Map<MasterId, SecretKeySpec> keys, String print) {
-        return keys.entrySet().stream()
-                .filter(key -> key.getKey().print().equals(print))
-                .map(Map.Entry::getValue)
-                .findFirst()
-                .orElse(null);
+        return master.get()
+                .unwrap(wrapped)
+                .orElseThrow(() ->
+                        new StorageException(
+                                ErrorCode.LOCKED,
+                                "%s is encrypted, and its wrapped key is damaged: master key '%s' does not open it"
+                                        .formatted(subject, name)));
     }
 
     private String where() {
@@ -196,9 +193,8 @@ public final class MasterKeys implements Reloadable {
 
     @Override
     public String readAgain() {
-        if (path.isPresent()) {
-            keys = read(path.get());
-        }
-        return "%s master key%s of %s".formatted(keys.size(), keys.size() == 1 ? "" : "s", this);
+        path.ifPresent(file -> keys.set(read(file)));
+        int count = keys.get().size();
+        return "%s master key%s of %s".formatted(count, count == 1 ? "" : "s", this);
     }
 }

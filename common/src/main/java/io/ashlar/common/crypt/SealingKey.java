@@ -14,21 +14,25 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The key that encrypts the secrets in the mapping tables, so that the Raft log and table exports
- * do not reveal them. Thread-safe.
+ * do not reveal them. The first key of its file seals. The others only unseal, for example the rows
+ * of an export from before a replacement. Thread-safe.
  */
 public final class SealingKey {
     /** The name of the key's file in the TLS directory. */
     public static final String FILE = "sealing.key";
 
+    /** Begins the subject of an NVMe host's key, which both the servers and the tables know. */
+    public static final String HOST_KEY_SUBJECT = "the key of NVMe host ";
+
     private static final int KEY_BYTES = 32;
     private static final Duration SCRIPT_TIMEOUT = Duration.ofSeconds(30);
 
     private final Path file;
-    private final SecretKeySpec key;
+    private final List<String> keys;
 
-    private SealingKey(Path file, byte[] key) {
+    private SealingKey(Path file, List<String> keys) {
         this.file = file;
-        this.key = new SecretKeySpec(key, "AES");
+        this.keys = keys;
     }
 
     /** Returns the content of a file with a new key. */
@@ -48,16 +52,40 @@ public final class SealingKey {
         if (Files.notExists(file)) {
             return Optional.empty();
         }
-        List<String> lines =
-                KeySource.read(file, SCRIPT_TIMEOUT).lines().stream()
-                        .map(String::strip)
-                        .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-                        .toList();
-        if (lines.size() != 1 || !lines.getFirst().matches("[A-Za-z0-9+/]{43}=?")) {
+        List<String> keys = keysIn(KeySource.read(file, SCRIPT_TIMEOUT).lines());
+        if (keys.isEmpty() || !keys.stream().allMatch(key -> key.matches("[A-Za-z0-9+/]{43}=?"))) {
             throw StorageException.invalid(
-                    file + " must have one line with a key from 'openssl rand -base64 32'");
+                    file
+                            + " must have one or more lines, each with a key from 'openssl rand -base64 32'");
         }
-        return Optional.of(new SealingKey(file, Base64.getDecoder().decode(lines.getFirst())));
+        return Optional.of(new SealingKey(file, keys));
+    }
+
+    /** Returns the lines of a file that hold keys. */
+    public static List<String> keysIn(List<String> lines) {
+        return lines.stream()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .toList();
+    }
+
+    /** Identifies the key on a line, without revealing it. */
+    public static String fingerprint(String key) {
+        return Sha256.ofText("ashlar sealing key " + key.strip().replace("=", ""));
+    }
+
+    /** Identifies the key that seals. */
+    public String fingerprint() {
+        return fingerprint(keys.getFirst());
+    }
+
+    private static SecretKeySpec decode(String key) {
+        return new SecretKeySpec(Base64.getDecoder().decode(key), "AES");
+    }
+
+    /** Whether a secret is encrypted with the key that seals. */
+    public boolean isCurrent(String subject, String text) {
+        return Gcm.unseal(decode(keys.getFirst()), subject, text).isPresent();
     }
 
     /**
@@ -67,7 +95,7 @@ public final class SealingKey {
      *     text
      */
     public String seal(String subject, String secret) {
-        return Gcm.seal(key, subject, secret.getBytes(UTF_8));
+        return Gcm.seal(decode(keys.getFirst()), subject, secret.getBytes(UTF_8));
     }
 
     /**
@@ -78,7 +106,9 @@ public final class SealingKey {
     public String unseal(String subject, String text) {
         String failure =
                 "%s does not decrypt %s: all machines need the same file".formatted(file, subject);
-        return Gcm.unseal(key, subject, text)
+        return keys.stream()
+                .flatMap(key -> Gcm.unseal(decode(key), subject, text).stream())
+                .findFirst()
                 .map(secret -> new String(secret, UTF_8))
                 .orElseThrow(() -> StorageException.invalid(failure));
     }

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +49,29 @@ class MasterKeysTest {
     private static ErrorCode refusal(MasterKeys keys, WrappedKey wrapped) {
         return assertThrows(StorageException.class, () -> keys.unwrap(wrapped, "volume 'v'"))
                 .code();
+    }
+
+    /** The expected bytes come from another implementation of RFC 5869. */
+    @Test
+    void aDerivedKeyKeepsItsBytesAndLosesItsSaltWhenRewrapped() throws IOException {
+        MasterKeys old = keys("2026 " + OLD);
+        WrappedKey derived = WrappedKey.derived(old.current(), "seed");
+        assertEquals(
+                "hkdf:19b25856e1c150ca834cffc8b59b23adbd0ec0389e58eb22b3b64768098d002b",
+                derived.sealed());
+        VolumeKey key = old.unwrap(WrappedKey.parse(derived.toString()), "v");
+        assertEquals(
+                "e127441570f3135d4a6b97163796cbb7823fcebdb7395454e91a0e8cbc376155"
+                        + "3d18e29636d2a5ef4dbedaef6f4001f75897ebef38e687b922b376b50db28de1",
+                HexFormat.of().formatHex(key.secret()));
+
+        WrappedKey damaged = new WrappedKey(derived.id(), derived.master(), derived.sealed() + "0");
+        assertEquals(ErrorCode.LOCKED, refusal(old, damaged));
+
+        MasterKeys next = keys("2027 " + NEW);
+        assertEquals(ErrorCode.LOCKED, refusal(next, derived));
+        assertEquals(Optional.empty(), next.wrap(key).salt());
+        assertEquals(key, next.unwrap(next.wrap(key), "v"));
     }
 
     @Test

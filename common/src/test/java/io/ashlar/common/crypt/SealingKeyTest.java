@@ -53,6 +53,16 @@ class SealingKeyTest {
     }
 
     @Test
+    void theFirstKeySealsAndEveryKeyUnseals() throws IOException {
+        String first = SealingKey.generate();
+        SealingKey both = key(first + ZERO_KEY);
+        assertEquals("secret", both.unseal("a", GOLDEN));
+        assertFalse(both.isCurrent("a", GOLDEN));
+        assertEquals("secret", key(first).unseal("a", both.seal("a", "secret")));
+        assertThrows(StorageException.class, () -> key(first + "password"));
+    }
+
+    @Test
     void theFileIsOptionalAndAnErrorDoesNotQuoteIt() {
         assertEquals(Optional.empty(), SealingKey.in(directory));
         String message = assertThrows(StorageException.class, () -> key("password")).toString();

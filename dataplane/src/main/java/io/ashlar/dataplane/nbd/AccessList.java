@@ -1,18 +1,15 @@
 package io.ashlar.dataplane.nbd;
 
+import io.ashlar.common.config.CommonName;
 import io.ashlar.common.config.Glob;
 import io.ashlar.common.config.TextFile;
 import io.ashlar.dataplane.nbd.protocol.Access;
-import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import javax.naming.InvalidNameException;
-import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
 
 /**
  * An ordered list of access rules. The first matching rule decides; without a match, access is
@@ -107,26 +104,12 @@ public final class AccessList implements AccessRules {
 
     @Override
     public Access access(Client client, String volume) {
-        String name = client.certificate().flatMap(AccessList::commonName).orElse("");
+        String name = client.certificate().flatMap(CommonName::of).orElse("");
         for (Rule rule : rules) {
             if (rule.fits(name) && rule.volume.matches(volume)) {
                 return rule.access;
             }
         }
         return Access.NONE;
-    }
-
-    private static Optional<String> commonName(X509Certificate certificate) {
-        try {
-            return new LdapName(certificate.getSubjectX500Principal().getName())
-                    .getRdns().stream()
-                            .filter(rdn -> rdn.getType().equalsIgnoreCase("CN"))
-                            .map(Rdn::getValue)
-                            .filter(String.class::isInstance)
-                            .map(String.class::cast)
-                            .findFirst();
-        } catch (InvalidNameException e) {
-            return Optional.empty();
-        }
     }
 }

@@ -53,6 +53,9 @@ public interface AccessRules {
         return this;
     }
 
+    /** Notes that a client has asked for an export to which it has no access. Must not block. */
+    default void denied(Client client, String export) {}
+
     /**
      * The known identity of a client.
      *

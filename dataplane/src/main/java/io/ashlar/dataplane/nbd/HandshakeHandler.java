@@ -96,6 +96,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         NbdLimits limits = service.limits();
         this.reader = HandshakeReader.fromStart(limits.optionBytes());
         this.handshake = new Handshake(tls, this::access, limits.options());
+        handshake.whenDenied(export -> service.rules().denied(client, export));
     }
 
     /**

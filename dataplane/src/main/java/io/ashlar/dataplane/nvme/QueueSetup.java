@@ -17,6 +17,8 @@ import io.ashlar.dataplane.volume.Reply;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -49,6 +51,7 @@ final class QueueSetup implements HostConnection.Phase {
 
     private String hostNqn = "";
     private Runnable onClose = () -> {};
+    private Runnable noteDenial = () -> {};
     private boolean finished;
 
     QueueSetup(HostConnection connection, TargetContext context) {
@@ -110,6 +113,9 @@ final class QueueSetup implements HostConnection.Phase {
                     "NVMe host {} failed to authenticate: its connection ended first; it may have no secret",
                     hostNqn);
         }
+        if (connection.authentication().rejected()) {
+            noteDenial.run();
+        }
         finish();
         onClose.run();
     }
@@ -128,9 +134,13 @@ final class QueueSetup implements HostConnection.Phase {
         }
         Connect connect = Connect.of(command);
         connecting = true;
+        InetAddress source = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+        noteDenial =
+                () -> context.directory().denied(connect.hostNqn(), source, connect.subsystemNqn());
         Optional<TlsIdentity> identity = connection.tlsKey().map(key -> key.psk().identity());
         if (identity.isPresent()
                 && !identity.get().names(connect.hostNqn(), connect.subsystemNqn())) {
+            noteDenial.run();
             refuse(
                     command,
                     Completion.of(Status.CONNECT_INVALID_HOST),
@@ -219,6 +229,7 @@ final class QueueSetup implements HostConnection.Phase {
         if (code == ErrorCode.NOT_FOUND) {
             refuse(command, Connect.Field.SUBSYSTEM_NQN.invalid(), message);
         } else if (code == ErrorCode.FENCED) {
+            noteDenial.run();
             refuse(command, Completion.of(Status.CONNECT_INVALID_HOST), message);
         } else {
             busy(command, message);

@@ -74,4 +74,7 @@ public interface SubsystemDirectory {
      * try again. The attachment is lost when its publication ends.
      */
     void attach(PublicationNqn subsystem, String hostNqn, Reply<Namespace> reply);
+
+    /** Notes that a host has failed to authenticate, or has no right to a subsystem. */
+    default void denied(String hostNqn, InetAddress source, String subsystemNqn) {}
 }

@@ -15,9 +15,7 @@ record MachineAccess(TlsFiles files, AccessRules others) implements AccessRules 
     @Override
     public Access access(Client client, String volume) {
         Optional<Machine> machine =
-                client.certificate()
-                        .flatMap(own ->
-                                files.machines().flatMap(list -> list.withKey(own.getPublicKey())));
+                client.certificate().flatMap(own -> files.machineWith(own.getPublicKey()));
         if (machine.isPresent()) {
             return machine.get().mayUse(volume) ? Access.READ_WRITE : Access.NONE;
         }

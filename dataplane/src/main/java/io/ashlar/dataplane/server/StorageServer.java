@@ -34,6 +34,7 @@ import io.ashlar.dataplane.server.attach.VolumeLookup;
 import io.ashlar.dataplane.server.attach.VolumeOpener;
 import io.ashlar.dataplane.server.control.AddressBook;
 import io.ashlar.dataplane.server.control.ClientReports;
+import io.ashlar.dataplane.server.control.ClusterKeyCache;
 import io.ashlar.dataplane.server.control.DeletedVolumes;
 import io.ashlar.dataplane.server.control.DuplicateWarning;
 import io.ashlar.dataplane.server.control.FlushReports;
@@ -51,6 +52,7 @@ import io.ashlar.dataplane.server.control.Registration;
 import io.ashlar.dataplane.server.control.SettingsCache;
 import io.ashlar.dataplane.server.control.SizeReports;
 import io.ashlar.dataplane.server.control.SpaceGrants;
+import io.ashlar.dataplane.server.control.UpgradeState;
 import io.ashlar.dataplane.server.device.BadPagesFile;
 import io.ashlar.dataplane.server.device.DeviceAdmission;
 import io.ashlar.dataplane.server.device.DeviceClassReports;
@@ -78,6 +80,7 @@ import io.ashlar.dataplane.store.log.DeviceOpener;
 import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.dataplane.store.log.StoredSize;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.AuditSummary;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Notice;
@@ -129,6 +132,7 @@ public final class StorageServer implements AutoCloseable {
     private static final Duration READ_METRICS = Duration.ofSeconds(1);
     private static final Duration FIND_DEVICES = Duration.ofSeconds(1);
     private static final Duration DROP_UNPLACED = Duration.ofSeconds(5);
+    private static final Duration REPORT_REFUSALS = Duration.ofSeconds(5);
     private static final Duration FIND_UNUSED_LEASES = Duration.ofSeconds(30);
 
     private static final Duration ELECTION_WAIT = Duration.ofSeconds(30);
@@ -136,6 +140,7 @@ public final class StorageServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StorageServer.class);
 
     private final CompletableFuture<StorageException> replaced = new CompletableFuture<>();
+    private final AuditSummary refusals = AuditSummary.ofRefusals();
     private final Deque<AutoCloseable> parts;
     private final ServerConfig config;
     private final HostPort nbdAddress;
@@ -187,6 +192,12 @@ public final class StorageServer implements AutoCloseable {
         CopyShare copies = new CopyShare(config.resyncBytesPerSecond());
         copies.flattens().manage();
         CoordinatorMetrics.showWaiting(metrics.registry(), copies.permits());
+        Notices notices = new Notices();
+        Optional<ClusterKeyCache> clusterKeys =
+                config.security()
+                        .tls()
+                        .map(tls -> new ClusterKeyCache(client, notices, tls.directory()));
+        clusterKeys.ifPresent(ClusterKeyCache::poll); // before a client can ask for a volume
         Local local =
                 new Local(
                         cluster,
@@ -194,7 +205,10 @@ public final class StorageServer implements AutoCloseable {
                         nonce,
                         config.timing(),
                         copies,
-                        config.security().keys());
+                        config.security()
+                                .keys()
+                                .and(() ->
+                                        clusterKeys.map(ClusterKeyCache::keys).orElse(List.of())));
         RollbackReports rollbacks = new RollbackReports(client, self);
         DeviceAdmission admission =
                 new DeviceAdmission(devices, new DeviceGenerations(client, rollbacks));
@@ -225,13 +239,17 @@ public final class StorageServer implements AutoCloseable {
                         limits.inFlight(), VolumeLoads.standard(hosted.activity()), metrics);
         VolumeOpener opener = new VolumeOpener(client, placements);
         exports = new VolumeCatalog(client, placements, opener, self.server());
+
         NbdServer nbd =
                 closing(
                         new NbdServer(
                                 loops,
                                 exports,
-                                CertificateRules.of(
-                                        config.security().tls(), config.security().access()),
+                                new AuditedRules(
+                                        CertificateRules.of(
+                                                config.security().tls(),
+                                                config.security().access()),
+                                        refusals),
                                 config.security().tls().map(TlsContexts::clients),
                                 limits,
                                 metrics,
@@ -242,8 +260,14 @@ public final class StorageServer implements AutoCloseable {
         NvmeAdvertisement advertisement = new NvmeAdvertisement(client, self, addresses::known);
         subsystems =
                 new SubsystemCatalog(
-                        cluster, client, placements, opener, advertisement::port, addresses::known);
-        Notices notices = new Notices();
+                        cluster,
+                        client,
+                        placements,
+                        opener,
+                        advertisement::port,
+                        addresses::known,
+                        refusals);
+
         HostKeyCache hostKeys =
                 new HostKeyCache(client, notices, config.security().tls().map(TlsFiles::directory));
         Optional<NvmeServer> target =
@@ -314,6 +338,10 @@ public final class StorageServer implements AutoCloseable {
                         () -> maintenance.lacksAddresses() || advertisement.pending(),
                         "addresses",
                         readAddresses));
+        clusterKeys.ifPresent(keys ->
+                notices.onChange(
+                        Notice::servers,
+                        tasks.whileNeeded(MAINTENANCE, keys::due, "master-keys", keys::poll)));
         boolean nvmeOpen = config.nvme().filter(nvme -> nvme.secrets().isOpen()).isPresent();
         AtomicReference<HostKeyStatus> reportedKeys = new AtomicReference<>(HostKeyStatus.NONE);
         if (target.isPresent()) {
@@ -378,7 +406,7 @@ public final class StorageServer implements AutoCloseable {
                                 reconnections.done(),
                                 serverMetrics.use(),
                                 ServerReport.LEVEL,
-                                config.security().keys().ids(),
+                                local.keys().ids(),
                                 ServerLoad.NONE
                                         .withDevices(serverMetrics.takeLatencies())
                                         .withMirrors(serverMetrics.mirrorSizes())
@@ -477,6 +505,9 @@ public final class StorageServer implements AutoCloseable {
                         classes::anyPending,
                         "classes",
                         classes::retry);
+        UpgradeState upgrade = new UpgradeState(client);
+        tasks.every(PeriodicTasks.IDLE_INTERVAL, "version", upgrade::poll);
+        tasks.every(REPORT_REFUSALS, "refusals", () -> refusals.report(client, System.nanoTime()));
         LateDevices late =
                 admission.admitOthers(
                         registration,
@@ -485,6 +516,7 @@ public final class StorageServer implements AutoCloseable {
                             Path directory = devices.directory(store);
                             sizes.add(store.device(), store::countSpace);
                             store.compress(compressed);
+                            store.finalizedWhen(upgrade::isFinalized);
                             serverMetrics.add(
                                     scrub(
                                             config.scrub(),

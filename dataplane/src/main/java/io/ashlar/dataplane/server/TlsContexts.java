@@ -1,5 +1,7 @@
 package io.ashlar.dataplane.server;
 
+import io.ashlar.common.config.ProcessRole;
+import io.ashlar.common.config.RoleTrustManager;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -28,6 +30,8 @@ final class TlsContexts {
 
     /** Returns the contexts for mutual TLS between servers. */
     static LinkTls links(TlsFiles files) {
+        X509ExtendedTrustManager servers =
+                new RoleTrustManager(files.trustManager(), ProcessRole.SERVER);
         // The metadata group uses BoringSSL too, so all servers have keys that it supports.
         return new LinkTls(
                 build(
@@ -35,7 +39,7 @@ final class TlsContexts {
                         OURS,
                         () ->
                                 SslContextBuilder.forServer(files.keyManager())
-                                        .trustManager(files.trustManager())
+                                        .trustManager(servers)
                                         .sslProvider(TlsProvider.of(files.keyManager()))
                                         .clientAuth(ClientAuth.REQUIRE)),
                 build(
@@ -45,7 +49,7 @@ final class TlsContexts {
                                 SslContextBuilder.forClient()
                                         .sslProvider(TlsProvider.of(files.keyManager()))
                                         .keyManager(files.keyManager())
-                                        .trustManager(files.trustManager())));
+                                        .trustManager(servers)));
     }
 
     /**

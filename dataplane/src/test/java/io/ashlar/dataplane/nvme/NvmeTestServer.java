@@ -49,6 +49,7 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
     static final NvmeLimits PATIENT =
             new NvmeLimits(256, 256, NEVER, NEVER, NEVER, SOON, SOON.multipliedBy(20));
 
+    public final List<String> deniedHosts = new CopyOnWriteArrayList<>();
     final Metrics metrics = new Metrics();
     final TargetContext context;
 
@@ -80,6 +81,11 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
         context = TargetContext.of(this, secrets, resources, limits, metrics);
         server = new NvmeServer(loops, context);
         server.start(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
+    }
+
+    @Override
+    public void denied(String hostNqn, InetAddress source, String subsystemNqn) {
+        deniedHosts.add(hostNqn);
     }
 
     public InetSocketAddress address() {

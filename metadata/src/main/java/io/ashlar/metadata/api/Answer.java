@@ -11,6 +11,7 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.AttachedClient;
+import io.ashlar.metadata.model.AuditRow;
 import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClassUsage;
@@ -20,6 +21,7 @@ import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.DrillRow;
+import io.ashlar.metadata.model.EncryptionRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.FoundSnapshot;
 import io.ashlar.metadata.model.Freeze;
@@ -43,6 +45,8 @@ import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleCalendar;
 import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.SealedSecret;
+import io.ashlar.metadata.model.SecretTime;
 import io.ashlar.metadata.model.SelectedVolume;
 import io.ashlar.metadata.model.SelectorStatus;
 import io.ashlar.metadata.model.ServerReport;
@@ -598,6 +602,9 @@ public sealed interface Answer {
     /** The cluster's settings for deletion. */
     record Deletion(DeletionSettings settings) implements Answer {}
 
+    /** The encryption setting and the cluster's master keys. */
+    record Encryption(EncryptionRow row) implements Answer {}
+
     /**
      * The settings of a group's volumes here, and those that the other cluster last had as the
      * primary.
@@ -630,6 +637,23 @@ public sealed interface Answer {
                 "the cluster has no list of machines: it does not use the built-in authority, or no member's 'ashlar agent' is running";
     }
 
+    /** A page of sealed secrets and recorded times. {@code next} is empty on the last one. */
+    record Secrets(List<SealedSecret> sealed, List<SecretTime> times, Optional<String> next)
+            implements Answer {}
+
     /** External sources, by the id of their volume. Their rows have the runners' secret tokens. */
     record Sources(List<SourceStatus> sources) implements Answer {}
+
+    /**
+     * Records of the audit log, in the order in which they were read.
+     *
+     * @param next the position at which to continue
+     * @param more whether records are left there. The page may be short or empty even so
+     */
+    record AuditRows(List<AuditRow> rows, long next, boolean more) implements Answer {
+        /** Copies the list. */
+        public AuditRows {
+            rows = List.copyOf(rows);
+        }
+    }
 }

@@ -2,6 +2,7 @@ package io.ashlar.metadata.api;
 
 import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.config.KeyState;
 import io.ashlar.common.config.Machine;
 import io.ashlar.common.config.MachineList;
 import io.ashlar.common.config.Period;
@@ -16,6 +17,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.value.Copy;
+import io.ashlar.metadata.model.AuditEntry;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.ClusterVersion;
@@ -25,6 +27,7 @@ import io.ashlar.metadata.model.Delivery;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DrillRun;
+import io.ashlar.metadata.model.EncryptionRow;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.HoldRow;
@@ -44,6 +47,7 @@ import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleSettings;
+import io.ashlar.metadata.model.SealedSecret;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SourceProgress;
 import io.ashlar.metadata.model.SourceRow;
@@ -903,13 +907,24 @@ public sealed interface Command {
      * @param key if present, a repetition has no effect and is answered from the current rows. It
      *     is ignored for {@link StartOperation}, whose id serves that purpose
      * @param attempt if present, the answer is {@code FENCED} unless that attempt is running
+     * @param source the IP address of the token's holder, for the audit log
      */
     record OnBehalf(
             long token,
             Optional<RequestKey> key,
             Optional<OperationAttempt> attempt,
-            Command command)
-            implements Command {}
+            Command command,
+            String source)
+            implements Command {
+        /** Creates a command whose source is that of its sender. */
+        public OnBehalf(
+                long token,
+                Optional<RequestKey> key,
+                Optional<OperationAttempt> attempt,
+                Command command) {
+            this(token, key, attempt, command, "");
+        }
+    }
 
     /**
      * Only inside {@link OnBehalf}: records a cluster event for a request that changes no table.
@@ -1216,6 +1231,13 @@ public sealed interface Command {
     record ConfigureDeletion(DeletionSettings settings) implements Command {}
 
     /**
+     * Changes the encryption setting or the cluster's master keys.
+     *
+     * @param row the new content, with the version that was read
+     */
+    record ConfigureEncryption(EncryptionRow row) implements Command {}
+
+    /**
      * Appends volumes to a replication group at its primary. Those that it has already are skipped.
      */
     record AddToReplication(String name, List<String> volumes, UUID request) implements Command {
@@ -1307,6 +1329,12 @@ public sealed interface Command {
     /** Removes a machine from the list, which revokes its certificates. */
     record RemoveMachine(String name) implements Command {}
 
+    /** Takes one step in the replacement of keys in the list of machines. It can be repeated. */
+    record ReplaceKeys(KeyState.Step step, List<KeyState.Change> changes) implements Command {}
+
+    /** Replaces sealed values, or fails with {@code CONFLICT} if one is not the expected one. */
+    record Reseal(List<SealedSecret> expected, List<SealedSecret> next) implements Command {}
+
     /** Removes the ids of requests that are too old to be repeated. The leader sends it. */
     record ExpireRequests(List<UUID> requests) implements Command {
         /** Copies the list. */
@@ -1355,4 +1383,26 @@ public sealed interface Command {
 
     /** Removes the row of a source that its volume no longer needs. Answered with {@code Done}. */
     record RemoveSource(VolumeId volume) implements Command {}
+
+    /**
+     * Records an action that changes no table, such as an export, in the audit log. The leader adds
+     * the actor. Answered with {@code Done}.
+     *
+     * @param action the kind of subject and a verb, such as {@code backup.delete}
+     * @param failure the error, if an action that was recorded before has failed
+     */
+    record RecordAction(String action, String subject, String detail, Optional<ErrorCode> failure)
+            implements Command {}
+
+    /**
+     * Records the refusals or sign-ins that a process has collected. Answered with {@code Done}.
+     */
+    record RecordAudit(List<AuditEntry> entries) implements Command {
+        public static final int MAX_ENTRIES = 100;
+
+        /** Copies the list. */
+        public RecordAudit {
+            entries = List.copyOf(entries);
+        }
+    }
 }

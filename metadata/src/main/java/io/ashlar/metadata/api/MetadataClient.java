@@ -1,5 +1,6 @@
 package io.ashlar.metadata.api;
 
+import io.ashlar.common.config.ProcessRole;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
@@ -40,6 +41,14 @@ public interface MetadataClient extends AutoCloseable {
 
     @Override
     void close();
+
+    /**
+     * Makes this client give up the rights that a role does not need, if its group checks them, and
+     * returns it.
+     */
+    default MetadataClient limitedTo(ProcessRole role) {
+        return this;
+    }
 
     /** Submits a command, and throws a rejection as a {@link StorageException}. */
     default <A extends Answer> A submit(Command command, Class<A> expected) {

@@ -9,8 +9,8 @@ package io.ashlar.metadata.api;
  *     volumes that the server must take over, or whose rows it must reread, or the server must keep
  *     space for a rewrite, or whether {@link Query.ListOverrideCandidates} would return reachable
  *     mirrors
- * @param servers a value that changes whenever a row of the servers table or the key of an NVMe
- *     host changes, or a device becomes slow or recovers
+ * @param servers a value that changes whenever a row of the servers table, a master key or the key
+ *     of an NVMe host changes, or a device becomes slow or recovers
  * @param ended a value that changes whenever any mirror is removed, and whenever a snapshot that
  *     the server may store is removed
  */

@@ -5,6 +5,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.AttachedClient;
+import io.ashlar.metadata.model.AuditFilter;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.MirrorSpace;
@@ -591,6 +592,12 @@ public sealed interface Query {
     /** Reads the cluster's settings for deletion. The answer is {@link Answer.Deletion}. */
     record ShowDeletion() implements Query {}
 
+    /** Asks for the encryption setting, and for the cluster's master keys without their secrets. */
+    record ShowEncryption() implements Query {}
+
+    /** Like {@link ShowEncryption}, with the sealed keys. */
+    record ReadMasterKeys() implements Query {}
+
     /**
      * Asks for the settings of a replication group's volumes. The answer is {@link
      * Answer.ComparedSettings}.
@@ -611,6 +618,17 @@ public sealed interface Query {
     /** Lists the machines and the join tokens. The answer is {@link Answer.Machines}. */
     record ListMachines() implements Query {}
 
+    /** Lists the sealed secrets after a subject. The answer is {@link Answer.Secrets}. */
+    record ListSecrets(String after) implements Query {}
+
     /** Lists the external source of one volume, or all. The answer is {@link Answer.Sources}. */
     record ListSources(Optional<VolumeId> volume) implements Query {}
+
+    /**
+     * Reads records of the audit log. Answered with {@code AuditRows}.
+     *
+     * @param position reads from the record of this number on, or backwards from the one before it
+     */
+    record ReadAudit(long position, boolean backwards, int count, AuditFilter filter)
+            implements Query {}
 }

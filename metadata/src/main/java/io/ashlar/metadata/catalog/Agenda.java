@@ -9,6 +9,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.catalog.query.CoordinatorWork;
 import io.ashlar.metadata.catalog.query.ServerSpace;
+import io.ashlar.metadata.catalog.rules.EncryptionRule;
 import io.ashlar.metadata.catalog.rules.EndedSnapshots;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -39,6 +40,7 @@ import java.util.Set;
  * @param elsewhere for each server, how many of the removed snapshots were stored only on other
  *     servers; the server is not notified of those
  * @param slow the slow devices; a change of them counts as a change of the servers table
+ * @param keyChanges the number of changes of the cluster's master keys, which count likewise
  */
 public record Agenda(
         Set<ServerId> called,
@@ -47,7 +49,8 @@ public record Agenda(
         long ended,
         long snapshotsEnded,
         Map<ServerId, Long> elsewhere,
-        Set<DeviceId> slow) {
+        Set<DeviceId> slow,
+        long keyChanges) {
 
     /**
      * A volume with more extents than this is assumed to be on every server, because finding its
@@ -95,7 +98,8 @@ public record Agenda(
                 tables.tally().mirrorsGone() + tables.cluster().snapshotsEnded(),
                 tables.cluster().snapshotsEnded(),
                 before.map(last -> last.countElsewhere(tables, servers)).orElse(Map.of()),
-                slow);
+                slow,
+                EncryptionRule.row(tables).version());
     }
 
     /**
@@ -142,6 +146,8 @@ public record Agenda(
     /** Returns the notice for one server. */
     public Notice notice(ServerId server) {
         return new Notice(
-                called.contains(server), serversSince, ended - elsewhere.getOrDefault(server, 0L));
+                called.contains(server),
+                serversSince + keyChanges,
+                ended - elsewhere.getOrDefault(server, 0L));
     }
 }

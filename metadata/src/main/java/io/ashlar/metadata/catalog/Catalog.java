@@ -7,12 +7,16 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.apply.Outcome;
+import io.ashlar.metadata.catalog.audit.AuditLog;
+import io.ashlar.metadata.catalog.audit.AuditedPlan;
 import io.ashlar.metadata.catalog.health.VolumeScan;
 import io.ashlar.metadata.catalog.plan.Plan;
 import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.model.AuditEntry;
+import io.ashlar.metadata.model.Caller;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.table.MemoryTables;
@@ -55,20 +59,35 @@ public final class Catalog implements MetadataClient {
     public Catalog(ClusterId cluster, Duration sessionTerm, LongSupplier clock) {
         this.sessionTerm = sessionTerm;
         this.clock = clock;
-        apply(new Event.ClusterFormed(cluster, ClusterVersion.LATEST.level()));
+        apply(new Event.ClusterFormed(cluster, ClusterVersion.LATEST.level()), List.of());
     }
 
     @Override
     public Answer submit(Command command) {
         return switch (Planner.plan(tables, group(LeaderView.Scanned.NONE).view(), command)) {
             case Plan.Answered(Answer answer) -> answer;
-            case Plan.Proposed(Event event) -> apply(event);
+            case Plan.Proposed(Event event) -> apply(event, List.of());
         };
     }
 
-    private Answer apply(Event event) {
+    /** Like {@link #submit(Command)}, but checks a caller's rights, and keeps the audit log. */
+    public Answer submit(Caller caller, Command command) {
+        AuditedPlan planned =
+                AuditedPlan.of(tables, group(LeaderView.Scanned.NONE).view(), caller, command);
+        return switch (planned.plan()) {
+            case Plan.Answered(Answer answer) -> {
+                planned.entries()
+                        .forEach(entry -> AuditLog.append(tables, clock.getAsLong(), entry));
+                yield answer;
+            }
+            case Plan.Proposed(Event event) -> apply(event, planned.entries());
+        };
+    }
+
+    private Answer apply(Event event, List<AuditEntry> audit) {
         applied++;
-        return switch (Chronicle.apply(tables, new Stamped(event, clock.getAsLong()))) {
+        return switch (Chronicle.apply(
+                tables, new Stamped(event, clock.getAsLong(), false, audit))) {
             case Outcome.Applied(Answer answer) -> answer;
             // The event was just planned against these tables, so its preconditions must hold.
             case Outcome.Stale(String reason) -> throw new IllegalStateException(reason);

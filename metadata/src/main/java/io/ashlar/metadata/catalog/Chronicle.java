@@ -13,12 +13,14 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.apply.Applier;
 import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.catalog.apply.Renumbering;
+import io.ashlar.metadata.catalog.audit.AuditLog;
 import io.ashlar.metadata.catalog.history.ClusterEvents;
 import io.ashlar.metadata.catalog.history.JobClusterEvents;
 import io.ashlar.metadata.catalog.history.MoveClusterEvents;
 import io.ashlar.metadata.catalog.history.OlderClusterEvents;
 import io.ashlar.metadata.catalog.history.ReplicationClusterEvents;
 import io.ashlar.metadata.catalog.history.RewriteClusterEvents;
+import io.ashlar.metadata.catalog.history.SecretTimes;
 import io.ashlar.metadata.catalog.history.SelectorClusterEvents;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.DrillRule;
@@ -28,6 +30,7 @@ import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.LeaseBasis;
 import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.model.AuditEntry;
 import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
@@ -108,16 +111,20 @@ public final class Chronicle {
         }
         Chronicle chronicle = new Chronicle(tables, stamped.atMillis());
         Supplier<List<NewsRow>> news = chronicle.watch(event);
+        Runnable times = SecretTimes.watch(tables, event, stamped.atMillis());
         Outcome outcome = Applier.apply(tables, event);
         if (outcome instanceof Outcome.Applied) {
+            times.run();
+            stamped.audit().forEach(entry -> AuditLog.append(tables, stamped.atMillis(), entry));
+            String actor = stamped.audit().stream().map(AuditEntry::actor).findFirst().orElse("");
             news.get().stream()
                     .filter(row -> !DrillVolume.isName(row.volume()))
-                    .forEach(chronicle::write);
+                    .forEach(row -> chronicle.write(row, actor));
         }
         return outcome;
     }
 
-    private void write(NewsRow row) {
+    private void write(NewsRow row, String actor) {
         NewsRange range = tables.newsRange();
         NewsRow numbered =
                 new NewsRow(
@@ -128,7 +135,8 @@ public final class Chronicle {
                         row.server(),
                         row.other(),
                         row.count(),
-                        row.text());
+                        row.text(),
+                        actor);
         tables.put(Schema.NEWS, numbered.number(), numbered);
         long first = range.first();
         long bytes = range.bytes() + numbered.bytes();
@@ -230,7 +238,10 @@ public final class Chronicle {
             case Event.DeviceSlowChanged e -> slow(e);
             case Event.DeviceReported e -> devices(e.server());
             case Event.DeviceRemoved e -> devices(e.server());
-            case Event.SettingsChanged _, Event.BalancerSwitched _, Event.DeletionConfigured _ ->
+            case Event.SettingsChanged _,
+                    Event.BalancerSwitched _,
+                    Event.DeletionConfigured _,
+                    Event.EncryptionConfigured _ ->
                     cluster(NewsKind.SETTINGS_CHANGED, 0, "");
             case Event.MirrorsPlanned e -> MoveClusterEvents.ended(tables, e);
             case Event.DeviceDraining e -> MoveClusterEvents.draining(tables, e);
@@ -260,6 +271,12 @@ public final class Chronicle {
             case Event.MachinesChanged e -> cluster(NewsKind.MACHINES_CHANGED, 0, e.text());
             case Event.JoinTokensChanged e -> cluster(NewsKind.MACHINES_CHANGED, 0, e.text());
             case Event.HostKeyChanged e -> hostKey(e);
+            case Event.SecretsResealed e ->
+                    cluster(
+                            NewsKind.MACHINES_CHANGED,
+                            0,
+                            "secrets were encrypted with the current sealing key: "
+                                    + e.next().size());
             case Event.TokenRevoked e ->
                     cluster(
                             NewsKind.TOKEN_REVOKED,

@@ -7,9 +7,11 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.audit.AuditLog;
 import io.ashlar.metadata.catalog.balance.BalanceStatus;
 import io.ashlar.metadata.catalog.health.AbsentOwners;
 import io.ashlar.metadata.catalog.health.BackupProblems;
+import io.ashlar.metadata.catalog.health.EncryptionReminders;
 import io.ashlar.metadata.catalog.health.Health;
 import io.ashlar.metadata.catalog.health.HostHealth;
 import io.ashlar.metadata.catalog.health.Problems;
@@ -33,6 +35,7 @@ import io.ashlar.metadata.catalog.rules.ClientLists;
 import io.ashlar.metadata.catalog.rules.CopyBudgetRule;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.DrillRule;
+import io.ashlar.metadata.catalog.rules.EncryptionRule;
 import io.ashlar.metadata.catalog.rules.FreezeRule;
 import io.ashlar.metadata.catalog.rules.HoldRule;
 import io.ashlar.metadata.catalog.rules.HostKeyRule;
@@ -44,6 +47,7 @@ import io.ashlar.metadata.catalog.rules.ReceiverRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
+import io.ashlar.metadata.catalog.rules.SealedRule;
 import io.ashlar.metadata.catalog.rules.SettingsRule;
 import io.ashlar.metadata.catalog.rules.SnapshotGroups;
 import io.ashlar.metadata.catalog.rules.SourceRule;
@@ -115,6 +119,8 @@ public final class Reader {
                     new Answer.Snapshots(
                             Views.snapshot(tables, q.volume(), q.snapshot()).stream().toList());
             case Query.ShowDeletion() -> new Answer.Deletion(DeletionRule.settings(tables));
+            case Query.ShowEncryption() -> new Answer.Encryption(EncryptionRule.shown(tables));
+            case Query.ReadMasterKeys() -> new Answer.Encryption(EncryptionRule.row(tables));
             case Query.ListDeletedVolumes q -> VolumeLists.answer(tables, q);
             case Query.ListSnapshots q -> SnapshotLists.answer(tables, q);
             case Query.ShowCompression q -> SettingsRule.answer(tables, q);
@@ -134,6 +140,7 @@ public final class Reader {
             case Query.ListHostPaths q -> new HostHealth(tables, group.view()).of(q);
             case Query.ShowServerPaths q -> new HostHealth(tables, group.view()).of(q);
             case Query.AwaitSnapshots q -> SnapshotGroups.answer(tables, q.group());
+            case Query.ListSecrets q -> SealedRule.list(tables, q);
             case Query.ListMachines _ -> MachineRule.answer(tables, group.clockMillis());
             case Query.ListTokens() ->
                     TokenRule.answer(tables, tables.tokens().rows(), group.clockMillis());
@@ -198,6 +205,7 @@ public final class Reader {
             case Query.ReadOlderNewsPage(long from, int most) ->
                     OlderClusterEvents.page(tables, from, most);
             case Query.ReadNews q -> news(tables, q);
+            case Query.ReadAudit q -> AuditLog.read(tables, q);
             case Query.CopyTables _ -> {
                 List<TableRow> rows = new ArrayList<>();
                 TableCopy.read(tables, rows::add);
@@ -312,9 +320,11 @@ public final class Reader {
                                 problems.ofServersAndSchedules(users).stream(),
                                 found.health().problems(users).stream())
                         .toList(),
-                Stream.concat(
+                Stream.of(
                                 BackupProblems.reminders(tables, group.view()).stream(),
+                                EncryptionReminders.of(tables, group.view()).stream(),
                                 AbsentOwners.reminder(tables, group.view()).stream())
+                        .flatMap(reminders -> reminders)
                         .toList());
     }
 }

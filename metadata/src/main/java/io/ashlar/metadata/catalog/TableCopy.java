@@ -20,6 +20,7 @@ import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DrillRow;
+import io.ashlar.metadata.model.EncryptionRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
@@ -96,6 +97,7 @@ public final class TableCopy {
                 .scan((_, row) -> to.accept(new TableRow.Replication(row)));
         tables.table(Schema.DELETION_SETTINGS)
                 .scan((_, row) -> to.accept(new TableRow.Deletion(row)));
+        tables.table(Schema.ENCRYPTION).scan((_, row) -> to.accept(new TableRow.Encryption(row)));
         tables.table(Schema.DELETED_VOLUMES).scan((_, row) -> to.accept(new TableRow.Deleted(row)));
         tables.table(Schema.VOLUME_SETTINGS)
                 .scan((_, row) -> to.accept(new TableRow.Settings(row)));
@@ -162,6 +164,8 @@ public final class TableCopy {
                             Schema.DELETION_SETTINGS,
                             DeletionSettings.KEY,
                             r);
+            case TableRow.Encryption(var r) ->
+                    add(tables, "the encryption of the", Schema.ENCRYPTION, EncryptionRow.KEY, r);
             case TableRow.Deleted(var r) ->
                     add(tables, "deleted volume", Schema.DELETED_VOLUMES, r.key(), r);
             case TableRow.Settings(var r) ->

@@ -2,8 +2,10 @@ package io.ashlar.metadata.codec;
 
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.model.AuditEntry;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.metadata.proto.AuditMessages;
 import io.ashlar.metadata.proto.Events;
 import io.ashlar.metadata.proto.Rows;
 
@@ -30,7 +32,14 @@ public final class EventCodec {
         if (stamped.level() >= ClusterVersion.V0_4_0.level()) {
             event = Events.Event.newBuilder().setLevel17(event).build();
         }
-        return event.toBuilder().setAtMillis(stamped.atMillis()).build();
+        return event.toBuilder()
+                .setAtMillis(stamped.atMillis())
+                .addAllAudit(
+                        stamped.audit().stream()
+                                .map(entry ->
+                                        RecordMapper.encode(entry, AuditMessages.AuditEntry.class))
+                                .toList())
+                .build();
     }
 
     static Stamped decodeStamped(Events.Event p) {
@@ -38,7 +47,10 @@ public final class EventCodec {
         return new Stamped(
                 decode(event.hasRenumbered() ? event.getRenumbered() : event),
                 p.getAtMillis(),
-                event.hasRenumbered());
+                event.hasRenumbered(),
+                p.getAuditList().stream()
+                        .map(entry -> RecordMapper.decode(entry, AuditEntry.class))
+                        .toList());
     }
 
     static Events.Event encode(Event event) {

@@ -133,7 +133,12 @@ final class HandwrittenConversions {
                     Role.class,
                     "role",
                     0,
-                    List.of(Role.VIEWER, Role.VOLUMES, Role.ADMIN, Role.REPLICATION));
+                    List.of(
+                            Role.VIEWER,
+                            Role.VOLUMES,
+                            Role.ADMIN,
+                            Role.REPLICATION,
+                            Role.OPERATOR));
         }
         if (type == OperationRow.State.class) {
             return indexed(

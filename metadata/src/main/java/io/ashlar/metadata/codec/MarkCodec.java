@@ -1,6 +1,8 @@
 package io.ashlar.metadata.codec;
 
+import io.ashlar.common.config.ProcessRole;
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.metadata.model.Caller;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.proto.Requests;
 import java.nio.ByteBuffer;
@@ -23,8 +25,8 @@ public final class MarkCodec {
      */
     public record Trailer(List<LogMark> marks, Optional<String> refusal) {}
 
-    /** The level of a client's release, and whether it accepts abridged views. */
-    public record Sender(int level, boolean abridgedViews) {
+    /** The level of a client's release, whether it accepts abridged views, and who it is. */
+    public record Sender(int level, boolean abridgedViews, Caller caller) {
         public boolean isTooOld() {
             return level < ClusterVersion.MINIMUM.level();
         }
@@ -86,6 +88,43 @@ public final class MarkCodec {
                 .toByteArray();
     }
 
+    /** Returns the bytes with which a request names its user, and limits itself to a role. */
+    public static byte[] ofUser(String user, Optional<ProcessRole> role) {
+        return Requests.Trailer.newBuilder()
+                .setUser(user)
+                .setRole(word(role))
+                .build()
+                .toByteArray();
+    }
+
+    /** Returns the bytes that a peer appends to a request, which replace any origin that it has. */
+    public static byte[] ofOrigin(String address, String certificate, Optional<ProcessRole> role) {
+        return Requests.Trailer.newBuilder()
+                .setOrigin(
+                        Requests.CallerOrigin.newBuilder()
+                                .setAddress(address)
+                                .setCertificate(certificate)
+                                .setRole(word(role)))
+                .build()
+                .toByteArray();
+    }
+
+    private static String word(Optional<ProcessRole> role) {
+        return role.map(ProcessRole::toString).orElse("");
+    }
+
+    private static Caller caller(Requests.Trailer p) {
+        Requests.CallerOrigin origin = p.getOrigin();
+        return p.hasOrigin()
+                ? Caller.of(
+                        p.getUser(),
+                        ProcessRole.named(p.getRole()),
+                        origin.getCertificate(),
+                        ProcessRole.named(origin.getRole()),
+                        origin.getAddress())
+                : Caller.LEADER;
+    }
+
     /** Returns what a request tells of its sender. Clients of 0.3.0 and earlier tell no level. */
     public static Sender sender(ByteBuffer request) {
         return Parsing.parse(
@@ -97,7 +136,8 @@ public final class MarkCodec {
                                 p.getClientLevel() == 0
                                         ? ClusterVersion.V0_3_0.level()
                                         : p.getClientLevel(),
-                                p.getAbridgedViews()));
+                                p.getAbridgedViews(),
+                                caller(p)));
     }
 
     /** Returns the peer that a request is meant for; empty if any peer may answer. */

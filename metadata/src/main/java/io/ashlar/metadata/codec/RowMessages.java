@@ -7,8 +7,10 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.Usage;
+import io.ashlar.metadata.proto.AuditMessages;
 import io.ashlar.metadata.proto.DeletionRows;
 import io.ashlar.metadata.proto.DrillRows;
+import io.ashlar.metadata.proto.EncryptionMessages;
 import io.ashlar.metadata.proto.HostKeyMessages;
 import io.ashlar.metadata.proto.LabelRows;
 import io.ashlar.metadata.proto.MachineMessages;
@@ -33,6 +35,7 @@ public final class RowMessages {
     private static final List<Class<?>> FILES =
             List.of(
                     Rows.class,
+                    AuditMessages.class,
                     Rewrites.class,
                     Warnings.class,
                     MachineMessages.class,
@@ -42,6 +45,7 @@ public final class RowMessages {
                     ReceiverRows.class,
                     SourceRows.class,
                     HostKeyMessages.class,
+                    EncryptionMessages.class,
                     DeletionRows.class,
                     LabelRows.class,
                     ReplicationRows.class);

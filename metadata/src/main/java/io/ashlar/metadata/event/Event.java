@@ -25,6 +25,7 @@ import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.DrillRun;
+import io.ashlar.metadata.model.EncryptionRow;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.ExtentRow;
@@ -50,6 +51,7 @@ import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.Schedule;
 import io.ashlar.metadata.model.ScheduleSettings;
+import io.ashlar.metadata.model.SealedSecret;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotLabels;
@@ -590,7 +592,7 @@ public sealed interface Event {
     }
 
     /**
-     * Inside {@link Delegated}: a request changed nothing, but needs a receipt or a cluster event.
+     * A request changed nothing, but needs a receipt, a cluster event or an audit record.
      * Precondition: the objects of its result exist.
      */
     record RequestRecorded(RequestResult result) implements Event {}
@@ -831,6 +833,9 @@ public sealed interface Event {
     /** The cluster's settings for deletion were replaced. No precondition. */
     record DeletionConfigured(DeletionSettings settings) implements Event {}
 
+    /** The row was replaced. Precondition: the stored one has the preceding version. */
+    record EncryptionConfigured(EncryptionRow row) implements Event {}
+
     /**
      * Like {@link ReplicationChanged}, but the volumes may change, and every promotion keeps the
      * points.
@@ -873,6 +878,9 @@ public sealed interface Event {
      */
     record JoinTokensChanged(Optional<JoinTokenRow> added, List<JoinTokenRow> removed, String text)
             implements Event {}
+
+    /** Secrets were encrypted with another sealing key. Precondition: they are as expected. */
+    record SecretsResealed(List<SealedSecret> expected, List<SealedSecret> next) implements Event {}
 
     /** Requests are no longer recognized when they are repeated. */
     record RequestsExpired(List<UUID> requests) implements Event {}

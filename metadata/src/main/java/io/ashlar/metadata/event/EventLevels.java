@@ -2,6 +2,7 @@ package io.ashlar.metadata.event;
 
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ClusterVersion;
+import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.VolumeLimits;
@@ -29,13 +30,13 @@ final class EventLevels {
                     Event.FlattenRequested _,
                     Event.VolumeTrimmed _,
                     Event.MirrorsRolledBack _,
-                    Event.MovesStarted _,
                     Event.DeviceDraining _,
                     Event.BalancerSwitched _,
                     Event.DeviceSlowChanged _,
                     Event.MaintenanceChanged _,
                     Event.DeviceClassSet _ ->
                     7;
+            case Event.MovesStarted e -> e.reason() == MirrorMove.Reason.LOCALITY ? V0_4_0 : 7;
             case Event.NvmeAdvertised _, Event.VolumeRenamed _, Event.VolumeLabelled _ -> 8;
             case Event.RewriteStarted _, Event.SnapshotHeld _ -> 9;
             case Event.CertificatesReported _ -> 10;
@@ -59,7 +60,9 @@ final class EventLevels {
                     Event.ReplicaRenamed _,
                     Event.IdentityAdopted _ ->
                     14;
-            case Event.StoreSet e -> e.row().kitConfirmed() ? V0_4_0 : 15;
+            case Event.MachinesChanged e when !e.list().keys().isEmpty() -> V0_4_0;
+            case Event.SecretsResealed _ -> V0_4_0;
+            case Event.StoreSet e -> e.row().hasNewFields() ? V0_4_0 : 15;
             case Event.ReceiverAdded _,
                     Event.ReceiverRemoved _,
                     Event.ReceiverTestRequested _,
@@ -71,7 +74,7 @@ final class EventLevels {
                     Event.RequestsExpired _ ->
                     15;
             case Event.SourceChanged _, Event.SourceAbandoned _ -> 16;
-            case Event.VerificationChanged _ -> V0_4_0;
+            case Event.VerificationChanged _, Event.EncryptionConfigured _ -> V0_4_0;
             case Event.TokenRenewed _, Event.FreezeRecorded _ -> V0_4_0;
             case Event.Overridden e when e.needsSource() -> V0_4_0;
             case Event.ClusterFormed e -> Math.max(1, e.versionLevel());
@@ -87,6 +90,7 @@ final class EventLevels {
                     when e.changes().stream().anyMatch(EventLevels::namesPublication) ->
                     V0_4_0;
             case Event.TokenCreated e when e.token().role() == Role.REPLICATION -> 13;
+            case Event.TokenCreated e when e.token().role() == Role.OPERATOR -> V0_4_0;
             case Event.TokenCreated e -> e.token().storage().isPresent() ? 10 : 8;
             case Event.RewriteUpdated e when e.progress().checkpoint().isPresent() -> 15;
             case Event.ScheduleSet e -> e.schedule().settings().level();

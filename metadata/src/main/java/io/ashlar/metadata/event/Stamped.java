@@ -1,5 +1,8 @@
 package io.ashlar.metadata.event;
 
+import io.ashlar.metadata.model.AuditEntry;
+import java.util.List;
+
 /**
  * An event with the additional fields that the log stores.
  *
@@ -8,8 +11,9 @@ package io.ashlar.metadata.event;
  * @param renumbered whether new objects get the next free ids at the time when the event is
  *     applied; if false, the event is applied only if no ids were allocated since the leader built
  *     it
+ * @param audit what the audit log gets if the event is applied
  */
-public record Stamped(Event event, long atMillis, boolean renumbered) {
+public record Stamped(Event event, long atMillis, boolean renumbered, List<AuditEntry> audit) {
 
     /** The level of a log entry with several events. */
     public static final int BATCHED = 6;
@@ -22,7 +26,12 @@ public record Stamped(Event event, long atMillis, boolean renumbered) {
         return Math.max(event.level(), renumbered ? RENUMBERED : atMillis > 0 ? TIMED : 0);
     }
 
-    /** Creates an event that is not renumbered. */
+    /** Creates an event that is not audited. */
+    public Stamped(Event event, long atMillis, boolean renumbered) {
+        this(event, atMillis, renumbered, List.of());
+    }
+
+    /** Creates an event that is neither renumbered nor audited. */
     public Stamped(Event event, long atMillis) {
         this(event, atMillis, false);
     }

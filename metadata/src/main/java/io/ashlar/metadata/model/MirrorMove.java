@@ -34,6 +34,8 @@ public record MirrorMove(MirrorId from, MirrorId to, Reason reason, long bytes) 
         /** It shares a zone with another mirror of the extent. */
         ZONE,
         /** Its device is fuller than others of the same class. */
-        FILL
+        FILL,
+        /** The volume's owner runs on the machine of a server that has no mirror of the extent. */
+        LOCALITY
     }
 }

@@ -8,6 +8,7 @@ package io.ashlar.metadata.model;
  *
  * @param number the key; events are numbered consecutively
  * @param atMillis the leader's clock when the event occurred, in ms since 1970
+ * @param actor who caused it, as in the audit log; empty if the cluster has only observed it
  */
 public record NewsRow(
         long number,
@@ -17,7 +18,8 @@ public record NewsRow(
         String server,
         String other,
         long count,
-        String text) {
+        String text,
+        String actor) {
 
     /** Begins the last part of a text, if that names who has taken the space of a device. */
     public static final String SPACE_USERS = " (space taken by ";
@@ -34,5 +36,18 @@ public record NewsRow(
     public String textWithoutSpaceUsers() {
         int users = text.indexOf(SPACE_USERS);
         return users < 0 ? text : text.substring(0, users);
+    }
+
+    /** Creates an event without an actor. */
+    public NewsRow(
+            long number,
+            long atMillis,
+            NewsKind kind,
+            String volume,
+            String server,
+            String other,
+            long count,
+            String text) {
+        this(number, atMillis, kind, volume, server, other, count, text, "");
     }
 }

@@ -40,6 +40,8 @@ public enum ProblemKind {
     /** Its detail is the id of the oldest of its volumes. */
     NO_BACKUP("no-backup", Severity.REMINDER, Subject.NONE),
     KIT_UNCONFIRMED("kit-unconfirmed", Severity.REMINDER, Subject.STORE),
+    MASTER_KEY_UNSAVED("master-key-unsaved", Severity.REMINDER, Subject.NONE),
+    NOT_ENCRYPTED("not-encrypted", Severity.REMINDER, Subject.NONE),
     LOCKS_NOT_EXTENDED("locks-not-extended", Severity.REMINDER, Subject.STORE),
     SELECTOR_FAILING("selector-failing", Severity.NOTICE, Subject.SELECTOR),
     /** Its detail is the purpose of the selector, because two may have the same labels. */

@@ -50,6 +50,13 @@ public record Publications(long changes, List<Publication> rows) {
             return StoredNode.of(this).node();
         }
 
+        /** Returns the name of its machine, as far as the node's name tells. */
+        public String machine() {
+            return owner.map(holder -> holder.opener().host())
+                    .or(() -> NodeNqn.nodeName(node()))
+                    .orElse(node());
+        }
+
         /** Returns the name to store, and to construct an equal publication with. */
         public String storedNode() {
             return node;

@@ -121,6 +121,6 @@ public record ServerReport(
 
     /** Whether the server has this master key, under any name. */
     public boolean has(MasterId master) {
-        return masterKeys.stream().anyMatch(id -> id.print().equals(master.print()));
+        return masterKeys.stream().anyMatch(master::sameKey);
     }
 }

@@ -3,8 +3,10 @@ package io.ashlar.metadata.model;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.value.Copy;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * A row of the servers table.
@@ -78,5 +80,18 @@ public record ServerRow(
 
     private Copy<ServerRow> copy() {
         return Copy.of(ServerRow.class, this);
+    }
+
+    /**
+     * Whether it has a machine's name, or advertises that to clients. Either may lack its domain.
+     */
+    public boolean runsOn(String machine) {
+        String wanted = machine.toLowerCase(Locale.ROOT);
+        return Stream.of(id.name(), nbdAddress.host())
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .anyMatch(name ->
+                        name.equals(wanted)
+                                || name.startsWith(wanted + ".")
+                                || wanted.startsWith(name + "."));
     }
 }

@@ -11,6 +11,9 @@ import java.util.stream.Stream;
  * @param location a directory or {@code s3://BUCKET/PREFIX}, which no other row has
  * @param keyId identifies the store's key without revealing it; empty if the store has none
  * @param kitConfirmed whether the current recovery kit is known to exist outside the cluster
+ * @param keySetMillis when the cluster got the key, in ms since 1970; 0 if there is none, or if
+ *     that was before cluster version 0.4.0
+ * @param credentialsSetMillis the same for the current credentials of a bucket
  */
 public record StoreRow(
         String name,
@@ -18,7 +21,9 @@ public record StoreRow(
         String keyId,
         String sealed,
         String kitFile,
-        boolean kitConfirmed) {
+        boolean kitConfirmed,
+        long keySetMillis,
+        long credentialsSetMillis) {
     public static final int MAX_STORES = 64;
 
     public boolean encrypted() {
@@ -27,11 +32,40 @@ public record StoreRow(
 
     /** Returns the row as lists show it. */
     public StoreRow withoutSecrets() {
-        return new StoreRow(name, location, keyId, "", kitFile, kitConfirmed);
+        return withSealed("");
+    }
+
+    public StoreRow withSealed(String other) {
+        return new StoreRow(
+                name,
+                location,
+                keyId,
+                other,
+                kitFile,
+                kitConfirmed,
+                keySetMillis,
+                credentialsSetMillis);
     }
 
     public StoreRow withKitConfirmed(boolean confirmed) {
-        return new StoreRow(name, location, keyId, sealed, kitFile, confirmed);
+        return new StoreRow(
+                name,
+                location,
+                keyId,
+                sealed,
+                kitFile,
+                confirmed,
+                keySetMillis,
+                credentialsSetMillis);
+    }
+
+    public StoreRow withSetMillis(long key, long credentials) {
+        return new StoreRow(name, location, keyId, sealed, kitFile, kitConfirmed, key, credentials);
+    }
+
+    /** Whether the row has a value that needs cluster version 0.4.0. */
+    public boolean hasNewFields() {
+        return kitConfirmed || keySetMillis != 0 || credentialsSetMillis != 0;
     }
 
     /**

@@ -105,4 +105,7 @@ public sealed interface TableRow {
 
     /** The cluster's settings for deletion. */
     record Deletion(DeletionSettings row) implements TableRow {}
+
+    /** The encryption setting and the cluster's sealed master keys. */
+    record Encryption(EncryptionRow row) implements TableRow {}
 }

@@ -35,6 +35,7 @@ import io.ashlar.metadata.catalog.periodic.VerificationSync;
 import io.ashlar.metadata.catalog.rules.HostKeyRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.codec.BatchCodec;
+import io.ashlar.metadata.model.AuditEntry;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.ServerReport;
@@ -47,6 +48,7 @@ import io.ashlar.metadata.raft.leader.LogLagDetector;
 import io.ashlar.metadata.raft.leader.PeerLevels;
 import io.ashlar.metadata.raft.leader.ProblemLogger;
 import io.ashlar.metadata.raft.leader.ProcessProbe;
+import io.ashlar.metadata.raft.leader.RefusalRecorder;
 import io.ashlar.metadata.raft.leader.SlowLeaderTransfer;
 import io.ashlar.metadata.raft.machine.Leadership;
 import io.ashlar.metadata.raft.protocol.Group;
@@ -77,6 +79,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.DivisionInfo;
@@ -122,6 +125,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final CopyWatch copies = new CopyWatch();
     private final DeletedVolumeExpiry deletedVolumes =
             new DeletedVolumeExpiry(System.currentTimeMillis(), System.nanoTime());
+    private final RefusalRecorder refusals = new RefusalRecorder(this::propose);
     private final RequestExpiry requests = new RequestExpiry();
     private final UpgradeFinalizer finalizer = new UpgradeFinalizer();
     private final VolumeScan volumes = new VolumeScan();
@@ -308,6 +312,11 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     }
 
     @Override
+    public void refused(AuditEntry entry) {
+        refusals.add(entry, System.nanoTime());
+    }
+
+    @Override
     public void begin() {
         nodes.restart(); // queries are answered before the first poll
         timer.wakeUp();
@@ -409,6 +418,9 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         try {
             checkAlive();
             leaderCommands.propose(due(), System.nanoTime());
+            if (leads()) {
+                refusals.poll(System.nanoTime());
+            }
         } catch (RuntimeException | Error e) { // rethrowing would end the polling thread
             long now = System.nanoTime();
             if (!failure.equals(e.toString()) || now - failedAt > REPEAT_ERROR_NANOS) {
@@ -639,7 +651,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         begin();
     }
 
-    CompletableFuture<?> propose(List<Command> commands) {
+    CompletableFuture<RaftClientReply> propose(List<Command> commands) {
         RaftServer running = server.orElseThrow();
         RaftClientRequest request =
                 RaftClientRequest.newBuilder()

@@ -2,6 +2,7 @@ package io.ashlar.metadata.raft;
 
 import com.codahale.metrics.Meter;
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.config.ProcessRole;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -68,6 +69,10 @@ public final class RaftMetadataClient implements MetadataClient {
 
     private static final Duration LONGEST_RETRY = Duration.ofMillis(250);
 
+    /** The person at the keyboard, whom sudo remembers. */
+    private static final String USER =
+            System.getenv().getOrDefault("SUDO_USER", System.getProperty("user.name"));
+
     private static final Message LOCATE =
             Message.valueOf(ByteString.copyFrom(QueryCodec.toBytes(new Ask.Locate())));
 
@@ -81,7 +86,9 @@ public final class RaftMetadataClient implements MetadataClient {
     private final RequestBatcher<Command> writes = new RequestBatcher<>(this::write);
     private final RequestBatcher<Ask> reads = new RequestBatcher<>(this::readAll);
     private volatile Optional<Meter> requests = Optional.empty();
-    private volatile ByteString trailer = ByteString.copyFrom(MarkCodec.ofSender(false));
+    private volatile ByteString trailer =
+            ByteString.copyFrom(MarkCodec.ofSender(false))
+                    .concat(ByteString.copyFrom(MarkCodec.ofUser(USER, Optional.empty())));
 
     /** Creates a client without TLS. */
     public RaftMetadataClient(List<HostPort> peers, Duration limit) {
@@ -132,7 +139,8 @@ public final class RaftMetadataClient implements MetadataClient {
     public static RaftMetadataClient ofServer(
             List<HostPort> peers, Optional<TlsFiles> tls, Path directory) {
         return new RaftMetadataClient(
-                peers, DEFAULT_LIMIT, tls, Optional.of(new SeenLogMarks(directory)));
+                        peers, DEFAULT_LIMIT, tls, Optional.of(new SeenLogMarks(directory)))
+                .limitedTo(ProcessRole.SERVER);
     }
 
     /**
@@ -152,7 +160,13 @@ public final class RaftMetadataClient implements MetadataClient {
 
     /** Makes this client ask for {@link AbridgedViews} from now on, and returns it. */
     public RaftMetadataClient abridgingViews() {
-        trailer = ByteString.copyFrom(MarkCodec.ofSender(true));
+        trailer = trailer.concat(ByteString.copyFrom(MarkCodec.ofSender(true)));
+        return this;
+    }
+
+    @Override
+    public RaftMetadataClient limitedTo(ProcessRole role) {
+        trailer = trailer.concat(ByteString.copyFrom(MarkCodec.ofUser("", Optional.of(role))));
         return this;
     }
 

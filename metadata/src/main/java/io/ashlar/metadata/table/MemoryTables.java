@@ -1,5 +1,6 @@
 package io.ashlar.metadata.table;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -37,10 +38,13 @@ public final class MemoryTables extends DeclaredTables {
 
         @Override
         public List<Map.Entry<K, V>> page(K first, K last, int most) {
-            return map.subMap(first, true, last, true).entrySet().stream()
-                    .limit(most)
-                    .map(row -> Map.entry(row.getKey(), row.getValue()))
-                    .toList();
+            // A stream would first count all rows of the range.
+            List<Map.Entry<K, V>> rows = new ArrayList<>();
+            var rest = map.subMap(first, true, last, true).entrySet().iterator();
+            while (rows.size() < most && rest.hasNext()) {
+                rows.add(Map.Entry.copyOf(rest.next()));
+            }
+            return rows;
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.AuditRow;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.CertificateRow;
 import io.ashlar.metadata.model.ClusterRow;
@@ -16,6 +17,7 @@ import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DrillRow;
+import io.ashlar.metadata.model.EncryptionRow;
 import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.HoldRow;
@@ -39,6 +41,7 @@ import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleCalendar;
 import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.SecretTime;
 import io.ashlar.metadata.model.SelectedVolume;
 import io.ashlar.metadata.model.SelectorRow;
 import io.ashlar.metadata.model.ServerRow;
@@ -483,7 +486,7 @@ public final class Schema {
                     KeyFormat.TEXT,
                     message(StoreRow.class),
                     row ->
-                            row.kitConfirmed()
+                            row.hasNewFields()
                                     ? StorageFormat.SAFE_DEFAULTS
                                     : StorageFormat.MACHINES);
 
@@ -568,9 +571,24 @@ public final class Schema {
                     message(DeletionSettings.class),
                     row -> row.explicit() ? StorageFormat.SAFE_DEFAULTS : StorageFormat.DELETION);
 
+    /** Has one row, once encryption was turned on. */
+    public static final TableSpec<String, EncryptionRow> ENCRYPTION =
+            declare(
+                    "encryption",
+                    KeyFormat.TEXT,
+                    message(EncryptionRow.class),
+                    StorageFormat.SAFE_DEFAULTS);
+
     /** Has one row, if the cluster uses the built-in authority. */
     public static final TableSpec<String, MachineList> MACHINES =
-            declare("machines", KeyFormat.TEXT, message(MachineList.class), StorageFormat.MACHINES);
+            declare(
+                    "machines",
+                    KeyFormat.TEXT,
+                    message(MachineList.class),
+                    row ->
+                            row.keys().isEmpty()
+                                    ? StorageFormat.MACHINES
+                                    : StorageFormat.SAFE_DEFAULTS);
 
     /** The join tokens, by the hashes of their secrets. */
     public static final TableSpec<String, JoinTokenRow> JOIN_TOKENS =
@@ -580,12 +598,38 @@ public final class Schema {
                     message(JoinTokenRow.class),
                     StorageFormat.MACHINES);
 
+    /** When each secret was last set, by name. */
+    public static final TableSpec<String, SecretTime> SECRET_TIMES =
+            declare(
+                    "secret_times",
+                    KeyFormat.TEXT,
+                    message(SecretTime.class),
+                    StorageFormat.SAFE_DEFAULTS);
+
     /** The periodic verification of each backup store, by its location. */
     public static final TableSpec<String, VerificationRow> VERIFICATIONS =
             declare(
                     "verifications",
                     KeyFormat.TEXT,
                     message(VerificationRow.class),
+                    StorageFormat.SAFE_DEFAULTS);
+
+    /** The records of the audit log. */
+    public static final TableSpec<Long, AuditRow> AUDIT =
+            declare(
+                    "audit",
+                    KeyFormat.NUMBER,
+                    message(AuditRow.class),
+                    StorageFormat.SAFE_DEFAULTS);
+
+    /**
+     * The last number in {@link #AUDIT}, the first of each kind, and each token's changes today.
+     */
+    public static final TableSpec<String, Long> AUDIT_COUNTERS =
+            declare(
+                    "audit_counters",
+                    KeyFormat.TEXT,
+                    KeyFormat.NUMBER.layout(),
                     StorageFormat.SAFE_DEFAULTS);
 
     /** See {@link TablesView#cluster()}. */
@@ -671,7 +715,7 @@ public final class Schema {
     }
 
     private static StorageFormat formatOfToken(TokenRow row) {
-        if (row.periodMillis() > 0) {
+        if (row.periodMillis() > 0 || row.role() == Role.OPERATOR) {
             return StorageFormat.SAFE_DEFAULTS;
         }
         if (row.role() == Role.REPLICATION) {

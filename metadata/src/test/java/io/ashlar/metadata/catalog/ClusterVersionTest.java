@@ -15,11 +15,14 @@ import io.ashlar.metadata.catalog.periodic.UpgradeFinalizer;
 import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.codec.MachineSamples;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeletionSettings;
+import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.metadata.table.MemoryTables;
+import io.ashlar.metadata.table.Schema;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -114,6 +117,34 @@ class ClusterVersionTest extends CatalogFixture {
                 ErrorCode.WRONG_VERSION,
                 "ashlar cluster finalize",
                 new Command.ConfigureDeletion(DeletionSettings.of(Optional.empty(), true)));
+    }
+
+    @Test
+    void theAgesOfAStoresSecretsAreStoredOnlyAfterTheFinalization() {
+        StoreRow row = new StoreRow("main", "/main", "id", "sealed", "", false, 5, 6);
+
+        done(new Command.SetStore(row));
+        assertEquals(List.of(row.withSetMillis(0, 0)), tables.table(Schema.STORES).rows());
+        assertEquals(ClusterVersion.V0_3_0, version());
+
+        done(FINALIZE);
+        done(new Command.SetStore(row));
+        assertEquals(List.of(row), tables.table(Schema.STORES).rows());
+    }
+
+    @Test
+    void keysAreReplacedAndTimesRecordedOnlyAfterTheFinalization() {
+        done(new Command.RestoreMachines(MachineSamples.LIST));
+        done(MachineSamples.createToken("1".repeat(64)));
+        refused(ErrorCode.WRONG_VERSION, "ashlar cluster finalize", MachineSamples.ANNOUNCEMENT);
+        assertEquals(List.of(), tables.table(Schema.SECRET_TIMES).rows());
+
+        done(FINALIZE);
+        done(MachineSamples.ANNOUNCEMENT);
+        assertEquals(
+                List.of(),
+                tables.table(Schema.SECRET_TIMES).rows(),
+                "an announcement makes no key younger");
     }
 
     @Test

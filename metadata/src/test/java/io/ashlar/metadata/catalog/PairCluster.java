@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Period;
+import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
@@ -28,6 +29,7 @@ import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.DrillVolume;
+import io.ashlar.metadata.model.EncryptionRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.HostSubsystem;
@@ -81,6 +83,17 @@ final class PairCluster {
     static final BackupTask TASK = new BackupTask("/store", "", BackupTask.Keep.ALL);
     static final Map<String, String> GOLD = Map.of("tier", "gold");
     static final VolumePolicy TWO_MIRRORS = new VolumePolicy(2, 1);
+
+    private static final MasterId MASTER = new MasterId("cluster", "0123456789abcdef");
+
+    /** Turns encryption on, with a key that all servers have. */
+    static final Command ENCRYPT =
+            new Command.ConfigureEncryption(
+                    new EncryptionRow(
+                            true,
+                            List.of(new EncryptionRow.Key(MASTER, "a2V5", 1, false)),
+                            Optional.of(MASTER),
+                            0));
 
     private static final String PEER = "peer@localhost:1";
 
@@ -357,7 +370,8 @@ final class PairCluster {
                                 .collect(Collectors.toMap(id -> id, this::connections)),
                         Map.of(),
                         Set.of());
-        next.replaceAll((_, report) -> report.withLoad(report.load().withPaths(paths)));
+        next.replaceAll((_, report) ->
+                report.withLoad(report.load().withPaths(paths)).withMasterKeys(Set.of(MASTER)));
         reports = Map.copyOf(next);
     }
 

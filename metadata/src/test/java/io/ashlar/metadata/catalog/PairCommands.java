@@ -15,6 +15,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.codec.MachineSamples;
+import io.ashlar.metadata.model.AuditEntry;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.ClusterSettings;
@@ -139,6 +140,18 @@ final class PairCommands {
                         ScheduleSettings.ofSnapshots(new Recurrence(PairCluster.HOURLY, 0), 1),
                         0),
                 withToken(new Command.RecordRequest(name, "handover")),
+                new Command.RecordAudit(
+                        List.of(
+                                new AuditEntry(
+                                        AuditEntry.Kind.CHANGE,
+                                        "alice@store-1",
+                                        "192.0.2.1",
+                                        "api.sign-in",
+                                        name,
+                                        AuditEntry.OK,
+                                        "",
+                                        1))),
+                new Command.RecordAction("volume.export", name, "", Optional.empty()),
                 withToken(new Command.StartOperation(ID, 1, "revert", name, ID, false)),
                 // These two come from an attempt that was taken over.
                 new Command.UpdateRewrite(
@@ -325,7 +338,7 @@ final class PairCommands {
                                 new Recurrence(PairCluster.HOURLY, 0),
                                 new BackupTask("/other", "", BackupTask.Keep.ALL),
                                 Optional.empty())),
-                new Command.SetStore(new StoreRow("main", "/main", "id", "sealed", "", true)),
+                new Command.SetStore(new StoreRow("main", "/main", "id", "sealed", "", true, 1, 2)),
                 new Command.RemoveStore("main", "id"),
                 new Command.ChangeVerification(VerificationRow.initial("/main", "main", 1)),
                 new Command.AddReceiver(
@@ -361,7 +374,11 @@ final class PairCommands {
             for (MirrorId mirror : cluster.extent(id).mirrors()) {
                 add(
                         new Command.MoveMirrors(
-                                List.of(mirror), List.of(target), MirrorMove.Reason.OPERATOR));
+                                List.of(mirror),
+                                List.of(target),
+                                id.equals(cluster.base)
+                                        ? MirrorMove.Reason.LOCALITY
+                                        : MirrorMove.Reason.OPERATOR));
             }
         }
     }
@@ -402,6 +419,7 @@ final class PairCommands {
                 new Command.ConfirmHostKey(PairCluster.HOST_WITH_KEY, "a2V5", true),
                 new Command.RemoveHostKey(PairCluster.HOST_WITH_KEY, true),
                 new Command.SwitchBalancer(true),
+                PairCluster.ENCRYPT,
                 new Command.FinalizeUpgrade(false),
                 new Command.ConfigureDeletion(
                         DeletionSettings.of(Optional.of(PairCluster.HOURLY), false)),
@@ -427,6 +445,9 @@ final class PairCommands {
                         MachineSamples.TOKEN.hash(), MachineSamples.host("f"), Optional.empty()),
                 new Command.SetHostVolumes("b", List.of("web*")),
                 new Command.RemoveMachine("b"),
+                MachineSamples.ANNOUNCEMENT,
+                new Command.Reseal(
+                        List.of(MachineSamples.SEALED), List.of(MachineSamples.RESEALED)),
                 new Command.UpdateOperation(
                         new OperationAttempt(ID, 1),
                         OperationRow.State.RUNNING,

@@ -131,7 +131,8 @@ enum PeriodicTask {
             case VERIFICATIONS ->
                     c.submit(
                             new Command.SetStore(
-                                    new StoreRow("verified", "/verified", "", "", "/kit", false)));
+                                    new StoreRow(
+                                            "verified", "/verified", "", "", "/kit", false, 0, 0)));
             case SPACE -> {
                 c.workers.startDrill(PairCluster.MIB);
                 c.storage.leaveFree(PairStorage.CAPACITY / 20);

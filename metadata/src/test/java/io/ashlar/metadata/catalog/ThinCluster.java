@@ -6,16 +6,19 @@ import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.value.Copy;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.balance.Balancer;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.model.AttachedClient;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
@@ -82,6 +85,9 @@ final class ThinCluster extends CatalogFixture {
     /** The moves that the balancer has started. */
     final List<Command.MoveMirrors> started = new ArrayList<>();
 
+    /** The attached clients. */
+    final List<AttachedClient> clients = new ArrayList<>();
+
     long copiedBytes;
     boolean copying = true;
     private int sampleSize = Integer.MAX_VALUE;
@@ -102,7 +108,13 @@ final class ThinCluster extends CatalogFixture {
                     new Command.OfferedDevice(
                             device(10 * n + i), "/disk/" + i, mebibytes[i] * MIB));
         }
-        Command.RegisterServer usual = Cluster.register(n, 1, zone, Cluster.GIB);
+        Command.RegisterServer local = Cluster.register(n, 1, zone, Cluster.GIB);
+        Command.RegisterServer usual =
+                Copy.of(Command.RegisterServer.class, local)
+                        .with(
+                                Command.RegisterServer::nbdAddress,
+                                new HostPort("198.51.100." + n, 10809))
+                        .build();
         assertInstanceOf(Answer.Registered.class, catalog.submit(Cluster.offering(usual, devices)));
         for (Command.OfferedDevice offered : devices) {
             tables.put(
@@ -323,6 +335,10 @@ final class ThinCluster extends CatalogFixture {
                 .withLoad(
                         ServerLoad.NONE
                                 .withMirrors(sizes)
+                                .withClients(
+                                        clients.stream()
+                                                .filter(one -> one.server().equals(server))
+                                                .toList())
                                 .withDemand(demands.getOrDefault(server, SpaceDemand.NONE)));
     }
 }

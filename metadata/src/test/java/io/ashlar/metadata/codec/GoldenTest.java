@@ -29,6 +29,7 @@ import io.ashlar.metadata.model.LossHistory;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -179,6 +180,11 @@ class GoldenTest {
                                         .withLosses(LossHistory.NONE.withTold(List.of(6L, 7L)))),
                 () -> checkEntry("a00601a26a03a86a11", new Event.VersionRaised(17)),
                 () -> checkRow("1801", DeletionSettings.class, explicit),
+                () ->
+                        checkRow(
+                                "0a016138054006",
+                                StoreRow.class,
+                                new StoreRow("a", "", "", "", "", false, 5, 6)),
                 () ->
                         checkRow(
                                 "0801100418052201612a0264623207080210031a0162",

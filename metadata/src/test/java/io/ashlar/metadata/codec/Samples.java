@@ -27,6 +27,9 @@ import io.ashlar.metadata.event.LeaseBasis;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.Assignment;
 import io.ashlar.metadata.model.AttachedClient;
+import io.ashlar.metadata.model.AuditEntry;
+import io.ashlar.metadata.model.AuditFilter;
+import io.ashlar.metadata.model.AuditRow;
 import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
@@ -48,6 +51,7 @@ import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.DrillRun;
 import io.ashlar.metadata.model.DrillVolume;
+import io.ashlar.metadata.model.EncryptionRow;
 import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentCut;
@@ -459,7 +463,7 @@ public final class Samples {
     private static final SnapshotLabels SNAPSHOT_LABELS =
             new SnapshotLabels(new SnapshotKey(VOLUME, new SnapshotId(9)), LABELS);
     private static final StoreRow STORE =
-            new StoreRow("main", "s3://b/p", "0a1b", "sealed", "/kit", false);
+            new StoreRow("main", "s3://b/p", "0a1b", "sealed", "/kit", false, 0, 0);
     private static final VerificationRow VERIFICATION =
             new VerificationRow(
                     "/s",
@@ -517,6 +521,12 @@ public final class Samples {
     private static final SelectorRow SELECTOR = new SelectorRow(320, LABELS, SELECTED_BACKUPS);
     private static final Assignment ASSIGNMENT =
             new Assignment(List.of(320L, 321L), Assignment.State.SCHEDULED, 322);
+    private static final EncryptionRow ENCRYPTION =
+            new EncryptionRow(
+                    true,
+                    List.of(new EncryptionRow.Key(MASTER, "c2VhbGVk", 7, true)),
+                    Optional.of(MASTER),
+                    3);
     private static final DeletionSettings DELETION =
             DeletionSettings.of(Optional.of(new Period(3600)), true);
     private static final DeletedVolume DELETED =
@@ -538,6 +548,13 @@ public final class Samples {
                     Stream.of(Assignment.State.values())
                             .map(state -> new Assignment(List.of(320L), state, 322))
                             .toList());
+
+    private static final AuditRow AUDIT =
+            new AuditRow(
+                    7,
+                    AT,
+                    AuditEntry.refusal(
+                            "alice@a", "10.0.0.9", "volume.delete", "db", ErrorCode.DENIED, "why"));
 
     static List<Event> events() {
         return List.of(
@@ -816,7 +833,12 @@ public final class Samples {
                                                 false,
                                                 true,
                                                 Optional.of(new Owner(OPENER, 5)))))),
-                new Event.FreezeRecorded(VOLUME, SNAPSHOT, Consistency.FILE_SYSTEM, "why"));
+                new Event.FreezeRecorded(VOLUME, SNAPSHOT, Consistency.FILE_SYSTEM, "why"),
+                new Event.SecretsResealed(
+                        List.of(MachineSamples.SEALED), List.of(MachineSamples.RESEALED)),
+                new Event.MachinesChanged(
+                        2, MachineSamples.REPLACING, Optional.empty(), "new keys"),
+                new Event.EncryptionConfigured(ENCRYPTION));
     }
 
     static List<Command> commands() {
@@ -1103,7 +1125,20 @@ public final class Samples {
                                 "nbd0",
                                 OPENER.request(),
                                 "vm"),
-                        true));
+                        true),
+                new Command.RecordAction(
+                        "backup.delete", "db@a", "store=main", Optional.of(ErrorCode.IO)),
+                new Command.RecordAudit(List.of(AUDIT.entry())),
+                new Command.OnBehalf(
+                        1,
+                        Optional.empty(),
+                        Optional.empty(),
+                        new Command.RemoveJob(2),
+                        "10.0.0.9"),
+                MachineSamples.ANNOUNCEMENT,
+                new Command.Reseal(
+                        List.of(MachineSamples.SEALED), List.of(MachineSamples.RESEALED)),
+                new Command.ConfigureEncryption(ENCRYPTION));
     }
 
     private static final ServerReport REPORT =
@@ -1324,7 +1359,11 @@ public final class Samples {
                 new Ask.Of(
                         new Query.AdmitClient(
                                 new AttachedClient(VOLUME, SERVER, "nbd", "10.0.0.9", true), true)),
-                new Ask.Of(new Query.ListFreezes()));
+                new Ask.Of(new Query.ListFreezes()),
+                new Ask.Of(new Query.ReadAudit(7, true, 9, new AuditFilter("a", "b", "c", "d"))),
+                new Ask.Of(new Query.ListSecrets("a")),
+                new Ask.Of(new Query.ShowEncryption()),
+                new Ask.Of(new Query.ReadMasterKeys()));
     }
 
     static List<Reply> replies() {
@@ -1962,7 +2001,16 @@ public final class Samples {
                                                         512,
                                                         AT,
                                                         List.of(CUT))
-                                                .withConsistency(Consistency.APPLICATION)))));
+                                                .withConsistency(Consistency.APPLICATION)))),
+                new Reply.Answered(new Answer.AuditRows(List.of(AUDIT), 8, true)),
+                new Reply.Answered(
+                        new Answer.Secrets(
+                                List.of(MachineSamples.SEALED),
+                                List.of(MachineSamples.TIME),
+                                Optional.of("a"))),
+                new Reply.Answered(new Answer.Encryption(ENCRYPTION)),
+                new Reply.Answered(
+                        new Answer.TablePart(List.of(new TableRow.Encryption(ENCRYPTION)), true)));
     }
 
     /** Puts one row into every table. */
@@ -1997,6 +2045,7 @@ public final class Samples {
         tables.table(Schema.SELECTORS).put(SELECTOR.id(), SELECTOR);
         tables.table(Schema.SELECTED).put(VOLUME, SELECTED);
         tables.table(Schema.STORES).put(STORE.name(), STORE);
+        tables.put(Schema.SECRET_TIMES, MachineSamples.TIME.name(), MachineSamples.TIME);
         tables.table(Schema.VERIFICATIONS).put(VERIFICATION.location(), VERIFICATION);
         tables.table(Schema.RECEIVERS).put(RECEIVER.name(), RECEIVER);
         tables.table(Schema.SOURCES).put(VOLUME, SOURCE);
@@ -2005,6 +2054,7 @@ public final class Samples {
         tables.table(Schema.DELETED_VOLUMES).put(DELETED.key(), DELETED);
         tables.table(Schema.VOLUME_SETTINGS).put(VOLUME, STORED);
         tables.table(Schema.DELETION_SETTINGS).put(DeletionSettings.KEY, DELETION);
+        tables.table(Schema.ENCRYPTION).put(EncryptionRow.KEY, ENCRYPTION);
         tables.table(Schema.REMOTES).put("dr", ReplicationSamples.REMOTE);
         tables.table(Schema.REPLICATIONS).put("shop", ReplicationSamples.GROUP);
         tables.table(Schema.REPLICATED).put(VOLUME, new ReplicatedVolume("shop", 1, 2, 3));
@@ -2054,6 +2104,8 @@ public final class Samples {
         tables.table(Schema.JOIN_TOKENS).put(MachineSamples.TOKEN.hash(), MachineSamples.TOKEN);
         tables.table(Schema.REWRITE_CHANGES).put(VOLUME, 2L);
         tables.table(Schema.CERTIFICATES).put(CERTIFICATES.daemon().key(), CERTIFICATES);
+        tables.table(Schema.AUDIT).put(7L, AUDIT);
+        tables.table(Schema.AUDIT_COUNTERS).put("last", 7L);
         tables.putNewsRange(new NewsRange(1, 2, 3));
         tables.putTally(new Tally(4, 5, 6));
         tables.putCluster(ClusterRow.UNFORMED);

@@ -14,6 +14,7 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.codec.EventCodec;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.model.AuditEntry;
 import io.ashlar.metadata.raft.machine.CatalogStateMachine;
 import io.ashlar.metadata.raft.machine.Leadership;
 import io.ashlar.metadata.raft.storage.CheckpointStorage;
@@ -55,6 +56,9 @@ class HaltTest {
     private final Halt halt = (reason, _) -> halts.add(reason);
 
     private record Follower() implements Leadership {
+        @Override
+        public void refused(AuditEntry entry) {}
+
         @Override
         public Optional<Answer> heard(Query query) {
             return Optional.empty();

@@ -8,24 +8,19 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.ops.api.http.HttpLimits;
 import io.ashlar.ops.api.http.HttpListener;
 import io.ashlar.ops.authority.AgentClient;
-import io.ashlar.ops.authority.Fields;
 import io.ashlar.ops.authority.TlsDirectory;
 import io.ashlar.ops.work.PeriodicTask;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The agent of one machine. Add tasks and routes, and then start it. */
 public final class Agent implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
     private static final Duration MEMBER_POLL = Duration.ofSeconds(3);
     private static final Duration HOST_POLL = Duration.ofSeconds(10);
 
@@ -58,30 +53,20 @@ public final class Agent implements AutoCloseable {
      */
     public Agent(Path path, Supplier<MetadataClient> connect) {
         directory = new TlsDirectory(path);
-        sync = new DirectorySync(directory, connect);
-        routes = new AgentRoutes(directory, sync);
+        KeySync keys = new KeySync(directory);
+        sync = new DirectorySync(directory, keys, connect);
+        routes = new AgentRoutes(directory, sync, keys);
         boolean member = self().isMember();
         if (member) {
-            renewIfDue();
+            keys.renewIfDue();
         }
-        every("renew the certificate", MEMBER_POLL, this::renewIfDue);
-        every("update the list of machines", member ? MEMBER_POLL : HOST_POLL, sync::run);
+        every("renew the certificate", MEMBER_POLL, keys::renewIfDue);
+        every("update the list of machines", member ? MEMBER_POLL : HOST_POLL, this::sync);
     }
 
-    private void renewIfDue() {
-        if (!directory.renewalDue(Instant.now())) {
-            return;
-        }
-        if (self().isMember()) {
-            directory.renew(Instant.now());
-        } else {
-            directory.install(
-                    Fields.get(
-                            client().callAny(AgentClient.RENEW, Map.of()),
-                            TlsDirectory.CERTIFICATE),
-                    Instant.now());
-        }
-        LOG.info("renewed the certificate");
+    /** Reads the list of machines now, and follows its keys. */
+    public void sync() {
+        sync.run();
     }
 
     /**

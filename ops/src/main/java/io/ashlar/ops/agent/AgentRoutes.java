@@ -10,14 +10,18 @@ import io.ashlar.ops.api.http.Request;
 import io.ashlar.ops.api.http.Response;
 import io.ashlar.ops.authority.AgentClient;
 import io.ashlar.ops.authority.Fields;
+import io.ashlar.ops.authority.KeyFiles;
+import io.ashlar.ops.authority.KeyReport;
 import io.ashlar.ops.authority.RequestSignature;
 import io.ashlar.ops.authority.TlsDirectory;
 import java.security.PublicKey;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,12 +37,12 @@ final class AgentRoutes {
 
     private final Map<String, Signed> routes = new ConcurrentHashMap<>();
     private final TlsDirectory directory;
-    private final String ownKey;
+    private final HostReports hosts = new HostReports();
     private final Joins joins;
 
-    AgentRoutes(TlsDirectory directory, DirectorySync sync) {
+    AgentRoutes(TlsDirectory directory, DirectorySync sync, KeySync keys) {
         this.directory = directory;
-        this.ownKey = directory.self().key();
+
         this.joins = new Joins(directory, sync);
         routes.put(AgentClient.JOIN, joins::serve);
         routes.put(
@@ -51,7 +55,25 @@ final class AgentRoutes {
                                         key,
                                         List.of(),
                                         Instant.now())));
-        add(AgentClient.STATE, Machine.Role.HOST, (caller, _) -> sync.stateFor(caller));
+        add(
+                AgentClient.STATE,
+                Machine.Role.HOST,
+                (caller, fields) -> {
+                    hosts.add(caller, KeyReport.of(fields));
+                    return sync.stateFor(caller);
+                });
+        add(
+                AgentClient.KEYS,
+                Machine.Role.HOST,
+                (caller, _) -> new KeyFiles(directory).sharedWith(caller.role()));
+        add(
+                AgentClient.KEY_REPORTS,
+                Machine.Role.MEMBER,
+                (_, _) -> {
+                    sync.fromTables();
+                    keys.follow();
+                    return reports(keys.report());
+                });
         add(
                 AgentClient.REFRESH,
                 Machine.Role.MEMBER,
@@ -59,6 +81,18 @@ final class AgentRoutes {
                     sync.fromTables();
                     return Map.of();
                 });
+    }
+
+    /** Returns the reports of this member and of all hosts, by name. */
+    private Map<String, String> reports(KeyReport own) {
+        Map<String, KeyReport> all = new HashMap<>(Map.of(directory.self().name(), own));
+        directory.machines().machines().stream()
+                .filter(one -> !one.isMember())
+                .forEach(host -> all.put(host.name(), hosts.of(host)));
+        return all.entrySet().stream()
+                .collect(
+                        Collectors.toMap(
+                                Map.Entry::getKey, one -> Fields.encode(one.getValue().fields())));
     }
 
     void add(String path, Machine.Role needed, Agent.Route route) {
@@ -113,7 +147,12 @@ final class AgentRoutes {
         PublicKey key =
                 request.header(RequestSignature.HEADER)
                         .flatMap(header ->
-                                RequestSignature.verify(header, ownKey, request.path(), body))
+                                directory.ownKeys().stream()
+                                        .flatMap(own ->
+                                                RequestSignature.verify(
+                                                        header, own, request.path(), body)
+                                                        .stream())
+                                        .findFirst())
                         .orElseThrow(() ->
                                 new StorageException(
                                         ErrorCode.DENIED, "the request has no valid signature"));

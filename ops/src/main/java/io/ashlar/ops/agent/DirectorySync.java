@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.raft.PeerAddress;
 import io.ashlar.ops.authority.AgentClient;
+import io.ashlar.ops.authority.KeyReport;
 import io.ashlar.ops.authority.Machines;
 import io.ashlar.ops.authority.TlsDirectory;
 import io.ashlar.ops.cluster.LazyClient;
@@ -26,10 +27,12 @@ final class DirectorySync implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DirectorySync.class);
 
     private final TlsDirectory directory;
+    private final KeySync keys;
     private final AgentClient agents;
     private final MetadataClient metadata;
 
-    DirectorySync(TlsDirectory directory, Supplier<MetadataClient> connect) {
+    DirectorySync(TlsDirectory directory, KeySync keys, Supplier<MetadataClient> connect) {
+        this.keys = keys;
         this.directory = directory;
         this.agents = new AgentClient(directory.path());
         this.metadata = new LazyClient(connect);
@@ -44,14 +47,27 @@ final class DirectorySync implements AutoCloseable {
             try {
                 fromTables();
             } catch (StorageException e) {
-                // The leader may be a machine that has joined while this one was off.
+                // The leader may have joined, or the CA been replaced, while this machine was off.
                 fromMembers();
                 throw e;
+            } finally {
+                keys.follow();
             }
         } else {
-            directory.update(agents.callAny(AgentClient.STATE, Map.of()));
+            KeyReport sent = askMember();
+            keys.follow();
+            if (!keys.report().equals(sent)) {
+                var _ = askMember(); // a replacement waits for it
+            }
         }
         directory.writeClientFiles();
+    }
+
+    /** Updates a host's list, and returns the report that it has sent with the request. */
+    private KeyReport askMember() {
+        KeyReport report = keys.report();
+        directory.update(agents.callAny(AgentClient.STATE, report.fields()));
+        return report;
     }
 
     void fromTables() {

@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.ops.authority.AgentClient;
 import io.ashlar.ops.authority.Fields;
+import io.ashlar.ops.authority.KeyFiles;
 import io.ashlar.ops.authority.Machines;
 import io.ashlar.ops.authority.TlsDirectory;
 import io.ashlar.ops.cluster.Answers;
@@ -103,8 +104,7 @@ final class Joins {
                         LOG.warn("member {} may not know {} yet: {}", name, machine.name(), why));
 
         Map<String, String> reply = new HashMap<>(sync.stateFor(machine));
-        TlsDirectory.sharedWith(machine.role())
-                .forEach(name -> reply.put(name, directory.read(name)));
+        reply.putAll(new KeyFiles(directory).sharedWith(machine.role()));
         reply.put(
                 TlsDirectory.CERTIFICATE,
                 directory.issue(

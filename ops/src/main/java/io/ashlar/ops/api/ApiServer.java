@@ -52,6 +52,7 @@ public final class ApiServer implements AutoCloseable {
     private final MetadataClient client;
     private final JobRunner jobs;
     private final SignInLink link;
+    private final RequestAudit audit;
     private final HttpListener listener;
     private final Metrics metrics = new Metrics();
 
@@ -62,6 +63,7 @@ public final class ApiServer implements AutoCloseable {
             Backend backend) {
         this.client = backend.client;
         this.link = new SignInLink(new Tokens(client));
+        this.audit = new RequestAudit(client);
         this.jobs = new JobRunner(client, settings);
         TokenCache tokens =
                 new TokenCache(
@@ -79,7 +81,8 @@ public final class ApiServer implements AutoCloseable {
                                 link),
                         tokens,
                         admission,
-                        token -> new TokenClient(client, backend.tls, token),
+                        (token, source) -> new TokenClient(client, backend.tls, token, source),
+                        audit,
                         metrics.registry());
         try {
             this.listener =
@@ -93,6 +96,7 @@ public final class ApiServer implements AutoCloseable {
             client.close();
             throw e;
         }
+        audit.start();
         metrics.show(
                 "api",
                 url(),
@@ -160,6 +164,7 @@ public final class ApiServer implements AutoCloseable {
     public void close() {
         try (client;
                 metrics;
+                audit;
                 jobs) {
             listener.close();
         }

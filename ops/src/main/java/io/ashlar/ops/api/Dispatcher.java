@@ -23,7 +23,7 @@ import io.ashlar.ops.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -44,7 +44,8 @@ final class Dispatcher {
     private final ConsoleMount console;
     private final TokenCache tokens;
     private final Admission admission;
-    private final Function<TokenRow, TokenClient> clients;
+    private final BiFunction<TokenRow, String, TokenClient> clients;
+    private final RequestAudit audit;
     private final Meter requests;
     private final Meter unauthenticated;
     private final Meter failures;
@@ -55,7 +56,8 @@ final class Dispatcher {
             ConsoleMount console,
             TokenCache tokens,
             Admission admission,
-            Function<TokenRow, TokenClient> clients,
+            BiFunction<TokenRow, String, TokenClient> clients,
+            RequestAudit audit,
             MetricRegistry metrics) {
         this.publicJson =
                 Map.of(
@@ -71,6 +73,7 @@ final class Dispatcher {
         this.tokens = tokens;
         this.admission = admission;
         this.clients = clients;
+        this.audit = audit;
         this.requests = metrics.meter("api.requests");
         this.unauthenticated = metrics.meter("api.unauthenticated");
         this.failures = metrics.meter("api.failures");
@@ -81,21 +84,26 @@ final class Dispatcher {
         try {
             withoutToken(request).ifPresentOrElse(out::send, () -> withToken(request, out));
         } catch (HttpRefusal refusal) {
-            refuse(out, refusal.response());
+            refuse(request, out, refusal.response());
         } catch (StorageException e) {
-            refuse(out, Problem.of(Problem.codeOf(e), String.valueOf(e.getMessage())).response());
+            refuse(
+                    request,
+                    out,
+                    Problem.of(Problem.codeOf(e), String.valueOf(e.getMessage())).response());
         } catch (RuntimeException e) {
             LOG.error("a request failed with an internal error", e);
             refuse(
+                    request,
                     out,
                     Problem.of(ErrorCode.IO, "internal error: see the log of the API instance")
                             .response());
         }
     }
 
-    private void refuse(Responder out, Response response) {
+    private void refuse(Request request, Responder out, Response response) {
         if (response.status() == 401) {
             unauthenticated.mark();
+            audit.unauthenticated(request);
         } else if (response.status() >= 500) {
             failures.mark();
         }
@@ -127,20 +135,28 @@ final class Dispatcher {
                                         401,
                                         ErrorCode.DENIED,
                                         "the token is unknown, revoked or expired"));
-        admission.run(
-                token,
-                () -> {
-                    if (ConsoleMount.covers(request)) {
-                        out.send(console.data(request, token));
-                    } else {
-                        router.serve(
-                                request,
-                                new Caller(
-                                        token,
-                                        clients.apply(token),
-                                        () -> tokens.find(hash).isPresent()),
-                                out);
-                    }
-                });
+        audit.authenticated(request, token);
+        try {
+            admission.run(token, () -> serve(request, token, hash, out));
+        } catch (StorageException e) {
+            if (e.code() == ErrorCode.DENIED) {
+                audit.denied(request, token, String.valueOf(e.getMessage()));
+            }
+            throw e;
+        }
+    }
+
+    private void serve(Request request, TokenRow token, String hash, Responder out) {
+        if (ConsoleMount.covers(request)) {
+            out.send(console.data(request, token));
+        } else {
+            router.serve(
+                    request,
+                    new Caller(
+                            token,
+                            clients.apply(token, request.source()),
+                            () -> tokens.find(hash).isPresent()),
+                    out);
+        }
     }
 }

@@ -6,6 +6,7 @@ import io.ashlar.common.error.StorageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -22,6 +23,13 @@ public final class BulkClient implements AutoCloseable {
     /** The maximum number of connections on which one request is tried. */
     private static final int ATTEMPTS = 5;
 
+    /**
+     * The most data in flight. It keeps a server busy, and more would only outlive the young
+     * generation of its heap, and delay other volumes.
+     */
+    private static final int MAX_BYTES_IN_FLIGHT = 8 << 20;
+
+    private final Semaphore window = new Semaphore(MAX_BYTES_IN_FLIGHT, true);
     private final BulkExport export;
     private final List<String> contexts;
     private final List<HostPort> servers;
@@ -114,6 +122,16 @@ public final class BulkClient implements AutoCloseable {
         }
     }
 
+    private <T> T transfer(int bytes, Function<BulkConnection, T> request) {
+        int permits = Math.min(bytes, MAX_BYTES_IN_FLIGHT);
+        window.acquireUninterruptibly(permits);
+        try {
+            return call(request);
+        } finally {
+            window.release(permits);
+        }
+    }
+
     private void run(Consumer<BulkConnection> request) {
         call(current -> {
             request.accept(current);
@@ -141,12 +159,17 @@ public final class BulkClient implements AutoCloseable {
 
     /** Reads at an offset in bytes. */
     public byte[] read(long offset, int length) {
-        return call(current -> current.read(offset, length));
+        return transfer(length, current -> current.read(offset, length));
     }
 
     /** Writes a part of an array. */
     public void write(long offset, byte[] data, int from, int count) {
-        run(current -> current.write(offset, data, from, count, writeThrough));
+        transfer(
+                count,
+                current -> {
+                    current.write(offset, data, from, count, writeThrough);
+                    return current;
+                });
     }
 
     /** Zeros a range and frees its space. */

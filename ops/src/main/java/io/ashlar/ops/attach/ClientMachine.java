@@ -11,7 +11,6 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -101,15 +100,7 @@ public record ClientMachine(String name, Set<InetAddress> addresses) {
      */
     public boolean runs(ServerRow server) {
         HostPort nbd = server.nbdAddress();
-        return hasName(server.id().name())
-                || hasName(nbd.host())
+        return server.runsOn(name)
                 || (nbd.isLiteral() && addresses.contains(InetAddress.ofLiteral(nbd.host())));
-    }
-
-    /** Compares host names, of which one may lack its domain. */
-    private boolean hasName(String host) {
-        String own = name.toLowerCase(Locale.ROOT);
-        String other = host.toLowerCase(Locale.ROOT);
-        return own.equals(other) || own.startsWith(other + ".") || other.startsWith(own + ".");
     }
 }

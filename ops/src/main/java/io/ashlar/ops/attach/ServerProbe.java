@@ -13,6 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ServerProbe {
     private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
+    /** Afterwards new connections try a failed server again, which may be the local one. */
+    private static final long AVOID_NANOS = Duration.ofMinutes(10).toNanos();
+
     private static final Map<HostPort, ServerProbe> ALL = new ConcurrentHashMap<>();
 
     private final HostPort server;
@@ -30,9 +33,9 @@ final class ServerProbe {
         return ALL.computeIfAbsent(server, ServerProbe::new);
     }
 
-    /** Whether the last probe has failed, and the server has not opened an export since. */
+    /** Whether a recent probe has failed, and the server has not opened an export since. */
     synchronized boolean hasFailed() {
-        return failedFrom.isPresent();
+        return failedFrom.isPresent() && System.nanoTime() - failedFrom.getAsLong() < AVOID_NANOS;
     }
 
     synchronized void answered() {

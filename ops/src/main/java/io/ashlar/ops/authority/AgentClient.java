@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -27,6 +28,8 @@ public final class AgentClient {
     public static final String RENEW = "/renew";
     public static final String STATE = "/state";
     public static final String REFRESH = "/refresh";
+    public static final String KEYS = "/keys";
+    public static final String KEY_REPORTS = "/key-reports";
 
     /** The time limit of a request that needs no long work. */
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
@@ -46,7 +49,8 @@ public final class AgentClient {
     public Map<String, String> call(Machine member, String path, Map<String, String> fields) {
         try (AgentConnection connection =
                 new AgentConnection(member.agent().orElseThrow(), TIMEOUT)) {
-            return connection.post(member.key(), directory.key(), path, fields);
+            return connection.post(
+                    directory.machines().keysOf(member), directory.key(), path, fields);
         }
     }
 
@@ -81,12 +85,20 @@ public final class AgentClient {
 
     /** Makes members read the tables now. Returns, by name, why some have not confirmed that. */
     public Map<String, String> refresh(List<Machine> members) {
+        return callAll(members, REFRESH, (_, _) -> {});
+    }
+
+    /**
+     * Calls members in parallel, and passes on each reply. Returns, by name, why some have failed.
+     */
+    public Map<String, String> callAll(
+            List<Machine> members, String path, BiConsumer<Machine, Map<String, String>> replies) {
         Map<String, String> failures = new ConcurrentHashMap<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Machine member : members) {
                 threads.execute(() -> {
                     try {
-                        var _ = call(member, REFRESH, Map.of());
+                        replies.accept(member, call(member, path, Map.of()));
                     } catch (StorageException e) {
                         failures.put(member.name(), String.valueOf(e.getMessage()));
                     }

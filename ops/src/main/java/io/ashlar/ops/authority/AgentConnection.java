@@ -19,6 +19,7 @@ import java.security.KeyPair;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -80,12 +81,12 @@ final class AgentConnection implements AutoCloseable {
         return plain.getLocalAddress();
     }
 
-    /** Throws {@code UNAVAILABLE} unless the fingerprint of the agent's key starts with the pin. */
-    void verify(String pin) {
-        if (!key.startsWith(pin)) {
+    /** Throws {@code UNAVAILABLE} unless the fingerprint of the agent's key starts with a pin. */
+    void verify(List<String> pins) {
+        if (pins.stream().noneMatch(key::startsWith)) {
             throw new StorageException(
                     ErrorCode.UNAVAILABLE,
-                    "the agent at %s has an unexpected key: another machine has taken the address"
+                    "the agent at %s has an unexpected key: another machine has taken the address, or the key was replaced"
                             .formatted(address));
         }
     }
@@ -95,8 +96,9 @@ final class AgentConnection implements AutoCloseable {
         return exchange(AgentClient.HELLO, "", "");
     }
 
-    Map<String, String> post(String pin, KeyPair own, String path, Map<String, String> fields) {
-        verify(pin);
+    Map<String, String> post(
+            List<String> pins, KeyPair own, String path, Map<String, String> fields) {
+        verify(pins);
         String body = Fields.encode(fields);
         return exchange(path, RequestSignature.sign(own, key, path, body), body);
     }

@@ -34,7 +34,7 @@ final class Authority {
     private static final Duration CA_LIFETIME = Duration.ofDays(50 * 365 + 13);
 
     /** Lets a machine whose clock is behind accept a new certificate. */
-    private static final Duration BACKDATING = Duration.ofHours(1);
+    static final Duration BACKDATING = Duration.ofHours(1);
 
     private static final SecureRandom RANDOM = new SecureRandom();
 

@@ -1,6 +1,7 @@
 package io.ashlar.ops.authority;
 
 import io.ashlar.common.config.ClusterAddresses;
+import io.ashlar.common.config.KeyState;
 import io.ashlar.common.config.Machine;
 import io.ashlar.common.config.MachineList;
 import io.ashlar.common.crypt.SealingKey;
@@ -38,10 +39,10 @@ public final class Enrolment {
         Machine machine = first.as(Machine.Role.MEMBER, key);
         Instant now = Instant.now();
         if (!directory.has(MachineList.FILE) && !directory.has(TlsDirectory.CERTIFICATE)) {
-            KeyPair authority = Pem.newKey();
-            MachineList list = firstList(authority.getPublic(), lifetime, machine);
-            directory.createAuthority(Machine.Role.MEMBER, authority, now);
-            directory.createAuthority(Machine.Role.HOST, Pem.newKey(), now);
+            KeyFiles.Key authority = KeyFiles.generate(KeyState.CLUSTER_CA);
+            MachineList list = firstList(authority.fingerprint(), lifetime, machine);
+            directory.createAuthority(Machine.Role.MEMBER, authority);
+            directory.createAuthority(Machine.Role.HOST, KeyFiles.generate(KeyState.CLIENT_CA));
             if (!directory.has(SealingKey.FILE)) {
                 directory.write(SealingKey.FILE, SealingKey.generate());
             }
@@ -58,10 +59,9 @@ public final class Enrolment {
         directory.install(directory.issue(machine, key, first.names(), now), now);
     }
 
-    private static MachineList firstList(PublicKey authority, Duration lifetime, Machine first) {
+    private static MachineList firstList(String authority, Duration lifetime, Machine first) {
         long millis = TimeUnit.MILLISECONDS.convert(lifetime);
-        return Arguments.checked(
-                () -> new MachineList(1, Machine.fingerprint(authority), millis, List.of(first)));
+        return Arguments.checked(() -> new MachineList(1, authority, millis, List.of(first)));
     }
 
     /**
@@ -87,7 +87,7 @@ public final class Enrolment {
                         "the token is of another cluster than the machine at %s: create one there with 'ashlar machine token'"
                                 .formatted(contact.address()));
             }
-            agent.verify(contact.key());
+            agent.verify(List.of(contact.key()));
             long ahead = clock.millis() - Long.parseLong(Fields.get(hello, "now-millis"));
             long limit =
                     Math.min(
@@ -123,7 +123,7 @@ public final class Enrolment {
                     var _ = check(token, contact, InstantSource.system());
                     try (AgentConnection agent =
                             new AgentConnection(contact.address(), JOIN_TIMEOUT)) {
-                        return agent.post(contact.key(), key, path, request);
+                        return agent.post(List.of(contact.key()), key, path, request);
                     }
                 });
     }

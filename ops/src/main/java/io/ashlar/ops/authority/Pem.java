@@ -16,6 +16,9 @@ import java.security.spec.ECGenParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Base64;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.sec.ECPrivateKey;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
@@ -49,6 +52,15 @@ final class Pem {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("cannot encode a certificate", e);
         }
+    }
+
+    /** Returns each block of a text that has this label, with its final line break. */
+    static List<String> blocks(String label, String text) {
+        return Pattern.compile("-----BEGIN %1$s-----[^-]*-----END %1$s-----\\s*".formatted(label))
+                .matcher(text)
+                .results()
+                .map(MatchResult::group)
+                .toList();
     }
 
     private static byte[] der(String text) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.common.config.BuiltInAuthority;
 import io.ashlar.common.config.ClusterAddresses;
+import io.ashlar.common.config.KeyState;
 import io.ashlar.common.config.Machine;
 import io.ashlar.common.config.MachineList;
 import io.ashlar.common.config.TextFile;
@@ -29,6 +30,7 @@ import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -43,6 +45,7 @@ public record TlsDirectory(Path path) {
     public static final String CERTIFICATE = "cert.pem";
     public static final String KEY = "key.pem";
     public static final String NVME_KEY = "nvme.key";
+    static final String NEW_KEY = "new-key.pem";
     private static final String PUBLIC_KEY = "public-key.pem";
     private static final List<String> AUTHORITIES = List.of("ca.pem", "client-ca.pem");
     private static final List<String> SECRETS =
@@ -68,7 +71,7 @@ public record TlsDirectory(Path path) {
     /** Returns this machine, or throws {@code DENIED} if it is not listed. */
     public Machine self() {
         return machines()
-                .withKey(parse(PUBLIC_KEY, Pem::publicKey))
+                .withKey(publicKey())
                 .orElseThrow(() ->
                         new StorageException(
                                 ErrorCode.DENIED, "this machine was removed from the cluster"));
@@ -94,8 +97,51 @@ public record TlsDirectory(Path path) {
         return MachineList.parse(Fields.get(reply, MachineList.FILE).lines().toList());
     }
 
+    /** Returns the machine's key, which changes in one step with the list. */
     KeyPair key() {
-        return new KeyPair(parse(PUBLIC_KEY, Pem::publicKey), parse(KEY, Pem::privateKey));
+        return currentNewKey()
+                .orElseGet(() ->
+                        new KeyPair(
+                                parse(PUBLIC_KEY, Pem::publicKey), parse(KEY, Pem::privateKey)));
+    }
+
+    private PublicKey publicKey() {
+        return currentNewKey()
+                .map(KeyPair::getPublic)
+                .orElseGet(() -> parse(PUBLIC_KEY, Pem::publicKey));
+    }
+
+    /** Returns the fingerprints of the keys with which others may have seen this machine. */
+    public List<String> ownKeys() {
+        MachineList list = machines();
+        PublicKey key = publicKey();
+        return list.withKey(key).map(list::keysOf).orElse(List.of(Machine.fingerprint(key)));
+    }
+
+    Optional<KeyPair> newKey() {
+        return Optional.of(NEW_KEY)
+                .filter(this::has)
+                .map(name ->
+                        parse(
+                                name,
+                                text ->
+                                        new KeyPair(
+                                                Pem.publicKey(
+                                                        String.join(
+                                                                "",
+                                                                Pem.blocks("PUBLIC KEY", text))),
+                                                Pem.privateKey(
+                                                        String.join(
+                                                                "",
+                                                                Pem.blocks(
+                                                                        "PRIVATE KEY", text))))));
+    }
+
+    private Optional<KeyPair> currentNewKey() {
+        return newKey().filter(key ->
+                machines().machines().stream()
+                        .map(Machine::key)
+                        .anyMatch(Machine.fingerprint(key.getPublic())::equals));
     }
 
     /** Returns the machine's key. An interrupted enrolment finds its earlier one. */
@@ -107,21 +153,29 @@ public record TlsDirectory(Path path) {
                             + " holds the files of an outside authority: move them away, or use another directory");
         }
         if (!has(KEY)) {
-            KeyPair key = Pem.newKey();
-            write(PUBLIC_KEY, Pem.text("PUBLIC KEY", key.getPublic().getEncoded()));
-            write(KEY, Pem.privateKeyText(key));
+            writeKey(Pem.newKey());
         }
         return key().getPublic();
     }
 
+    private void writeKey(KeyPair key) {
+        write(PUBLIC_KEY, Pem.text("PUBLIC KEY", key.getPublic().getEncoded()));
+        write(KEY, Pem.privateKeyText(key));
+    }
+
     /** Writes a new CA for the machines of a role. */
-    void createAuthority(Machine.Role role, KeyPair key, Instant now) {
-        write(prefix(role) + "-key.pem", Pem.text("PRIVATE KEY", key.getPrivate().getEncoded()));
-        write(prefix(role) + ".pem", new Authority(role, key).selfSigned(now));
+    void createAuthority(Machine.Role role, KeyFiles.Key key) {
+        write(prefix(role) + "-key.pem", key.secret());
+        write(prefix(role) + ".pem", key.certificate());
     }
 
     private static String prefix(Machine.Role role) {
-        return role == Machine.Role.MEMBER ? "ca" : "client-ca";
+        return role == Machine.Role.MEMBER ? KeyState.CLUSTER_CA : KeyState.CLIENT_CA;
+    }
+
+    /** Returns when the CA that signs for a role was created. */
+    public Instant authorityCreated(Machine.Role role) {
+        return authority(role).getNotBefore().toInstant().plus(Authority.BACKDATING);
     }
 
     private X509Certificate authority(Machine.Role role) {
@@ -142,10 +196,18 @@ public record TlsDirectory(Path path) {
      */
     public String issue(Machine machine, PublicKey key, List<String> names, Instant now) {
         Machine.Role role = machine.role();
+        X509Certificate authority = authority(role);
         KeyPair signer =
                 new KeyPair(
-                        authority(role).getPublicKey(),
-                        parse(prefix(role) + "-key.pem", Pem::privateKey));
+                        authority.getPublicKey(),
+                        parse(
+                                prefix(role) + "-key.pem",
+                                text ->
+                                        Pem.privateKey(
+                                                KeyFiles.secretOf(authority.getPublicKey(), text)
+                                                        .orElseThrow(() ->
+                                                                new IllegalArgumentException(
+                                                                        "it lacks the CA's key")))));
         return new Authority(role, signer)
                         .issue(
                                 machine,
@@ -153,19 +215,28 @@ public record TlsDirectory(Path path) {
                                 names,
                                 now,
                                 Duration.ofMillis(machines().lifetimeMillis()))
-                + (machine.isMember() ? Pem.text(authority(role)) : "");
+                + (machine.isMember() ? Pem.text(authority) : "");
     }
 
-    /** Whether the certificate should be replaced, because of its age or a corrected clock. */
+    /**
+     * Whether the certificate should be replaced, because of its age, a corrected clock, or a new
+     * key or CA.
+     */
     public boolean renewalDue(Instant now) {
         X509Certificate own = parse(CERTIFICATE, Pem::certificate);
         return now.isBefore(own.getNotBefore().toInstant())
+                || !own.getPublicKey().equals(publicKey())
+                || Stream.of(Machine.Role.values())
+                        .noneMatch(role ->
+                                authority(role)
+                                        .getSubjectX500Principal()
+                                        .equals(own.getIssuerX500Principal()))
                 || machines()
                         .renewalDue(
                                 own.getNotAfter().toInstant().toEpochMilli(), now.toEpochMilli());
     }
 
-    /** Replaces a member's certificate with one that has the same key and names. */
+    /** Replaces a member's certificate with one that has the same names. */
     public void renew(Instant now) {
         X509Certificate own = parse(CERTIFICATE, Pem::certificate);
         try {
@@ -173,7 +244,7 @@ public record TlsDirectory(Path path) {
                     own.getSubjectAlternativeNames().stream()
                             .map(name -> String.valueOf(name.get(1)))
                             .toList();
-            install(issue(self(), own.getPublicKey(), names, now), now);
+            install(issue(self(), publicKey(), names, now), now);
         } catch (CertificateParsingException e) {
             throw damaged(CERTIFICATE, e);
         }
@@ -193,6 +264,9 @@ public record TlsDirectory(Path path) {
                     e);
         }
         writeClientFiles();
+        currentNewKey()
+                .filter(key -> key.getPublic().equals(next.getPublicKey()))
+                .ifPresent(this::writeKey);
         write(CERTIFICATE, certificate);
     }
 
@@ -250,7 +324,7 @@ public record TlsDirectory(Path path) {
         String secret = text.startsWith("#!") ? "rwx------" : "rw-------";
         Set<PosixFilePermission> mode =
                 PosixFilePermissions.fromString(
-                        name.equals(KEY) || name.equals(NVME_KEY) || SECRETS.contains(name)
+                        List.of(KEY, NEW_KEY, NVME_KEY).contains(name) || SECRETS.contains(name)
                                 ? secret
                                 : "rw-r--r--");
         try {

@@ -219,21 +219,25 @@ public record BackupCreation(
             Optional<BackupDetails.Schedule> schedule) {
         VolumeView view = source.volume();
         VolumeId volume = view.volume().id();
-        List<BackupRow.InStore> recorded =
-                metadata
-                        .ask(new Query.ListJobs(List.of(volume)), Answer.Jobs.class)
-                        .backups()
-                        .stream()
-                        .flatMap(row -> row.inEachStore().stream())
-                        .toList();
+
         return new BackupDetails(
                 owner,
                 schedule,
-                Optional.of(new KnownBackups(store, recorded, view.snapshots())),
+                Optional.of(new KnownBackups(store, recorded(metadata, volume), view.snapshots())),
                 metadata.schedulesOf(volume),
                 new DiskIdentities(metadata).adopted(volume),
                 metadata.storedSettings(volume),
                 new LabelledSnapshots(metadata).missingData(view.volume(), source.snapshot()));
+    }
+
+    /** Reads a volume's last good backup in each store. */
+    static List<BackupRow.InStore> recorded(MetadataClient metadata, VolumeId volume) {
+        return metadata
+                .ask(new Query.ListJobs(List.of(volume)), Answer.Jobs.class)
+                .backups()
+                .stream()
+                .flatMap(row -> row.inEachStore().stream())
+                .toList();
     }
 
     /** Returns the store as the tables record it. */

@@ -133,6 +133,7 @@ public final class BackupRestore {
 
     /** Restores to a raw image file, which needs no cluster. */
     public RestoreReport toFile(Path file, boolean overwrite) {
+        backups.record("backup.export", backup.fullName(), "file=" + file.toAbsolutePath());
         BackupHold hold = holdFor(UUID.randomUUID(), "a restore to a file");
         try (IfEnded _ = new IfEnded(hold::release);
                 ImageFile image = ImageFile.create(file, backup.size(), overwrite)) {

@@ -39,6 +39,10 @@ public record BackupServer(
      */
     public void run(Optional<HostPort> tcp, Path socket, Consumer<BackupServerReport> ready) {
         Path path = socket.toAbsolutePath().normalize();
+        backups.record(
+                "backup.serve",
+                backup.fullName(),
+                "listen=" + tcp.map(HostPort::toString).orElse(path.toString()));
         BackupHold hold =
                 backups.hold(
                         backup, UUID.randomUUID(), "an NBD export (" + Heartbeats.owner() + ")");

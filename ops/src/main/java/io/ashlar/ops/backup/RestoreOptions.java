@@ -1,11 +1,14 @@
 package io.ashlar.ops.backup;
 
 import io.ashlar.common.crypt.WrappedKey;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
+import io.ashlar.ops.backup.store.Backup;
+import io.ashlar.ops.volume.VolumeCreation;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -52,6 +55,21 @@ public record RestoreOptions(
                 volume.policy().key(),
                 Optional.empty(),
                 volume.labels());
+    }
+
+    /**
+     * Gives a new volume a key of the cluster, if it has none and the backup or the setting needs
+     * one.
+     */
+    public RestoreOptions withClusterKey(MetadataClient cluster, String volume, Backup backup) {
+        return key.isPresent() || cluster.findVolume(volume).isPresent()
+                ? this
+                : new RestoreOptions(
+                        caller,
+                        settings,
+                        VolumeCreation.clusterKey(cluster, backup.encrypted()),
+                        blockBytes,
+                        labels);
     }
 
     RestoreOptions withLabel(String name, String value) {

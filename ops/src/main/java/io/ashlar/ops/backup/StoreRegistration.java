@@ -13,6 +13,8 @@ import io.ashlar.ops.backup.store.Backups;
 import io.ashlar.ops.backup.store.NamedStores;
 import io.ashlar.ops.backup.store.RecoveryKit;
 import io.ashlar.ops.backup.store.StoreDefinition;
+import io.ashlar.ops.backup.store.StoreLocation;
+import io.ashlar.ops.cluster.Audit;
 import io.ashlar.ops.cluster.ClusterAccess;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,7 +79,7 @@ public final class StoreRegistration {
      */
     public StoreRow register(
             StoreDefinition store, Path kit, boolean saveKit, boolean mark, boolean kitConfirmed) {
-        StoreRow row = stores.toRow(store, kit).withKitConfirmed(kitConfirmed);
+        StoreRow row = dated(stores.toRow(store, kit).withKitConfirmed(kitConfirmed), store);
         if (!saveKit && row.sealed().isEmpty() && !Files.isRegularFile(kit)) {
             throw new StorageException(
                     ErrorCode.INVALID,
@@ -92,7 +94,7 @@ public final class StoreRegistration {
             }
             // 1. The key is durable in the kit. 2. The store demands it. 3. The cluster uses it.
             if (saveKit) {
-                RecoveryKit.write(kit, store);
+                writeKit(kit, store);
             }
             if (!marked) {
                 backups.marker().write();
@@ -105,6 +107,38 @@ public final class StoreRegistration {
                             .formatted(row.kitFile()));
         }
         return row;
+    }
+
+    /** Writes a recovery kit, which gives out the store's secrets. */
+    public void writeKit(Path file, StoreDefinition store) {
+        new Audit("store.kit", store.name(), "file=" + StoreLocation.absolute(file))
+                .record(cluster);
+        RecoveryKit.write(file, store);
+    }
+
+    /** Adds the times at which the secrets were set. Those that have not changed keep theirs. */
+    private StoreRow dated(StoreRow row, StoreDefinition store) {
+        Answer.NamedStores all = cluster.ask(new Query.ListStores(), Answer.NamedStores.class);
+        Optional<StoreRow> known =
+                all.rows().stream().filter(other -> other.name().equals(row.name())).findAny();
+        long key = known.map(StoreRow::keySetMillis).orElse(all.nowMillis());
+        long credentials =
+                known.filter(_ -> !replacesCredentials(store))
+                        .map(StoreRow::credentialsSetMillis)
+                        .orElse(all.nowMillis());
+        return row.withSetMillis(
+                row.encrypted() ? key : 0, store.bucket().secretKey().isEmpty() ? 0 : credentials);
+    }
+
+    private boolean replacesCredentials(StoreDefinition store) {
+        try {
+            return !stores.definition(store.name())
+                    .bucket()
+                    .secretKey()
+                    .equals(store.bucket().secretKey());
+        } catch (StorageException _) {
+            return false; // the cluster has lost the secrets, which makes them no younger
+        }
     }
 
     /**

@@ -19,6 +19,7 @@ import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.cluster.FreeSpace;
 import io.ashlar.ops.report.Count;
 import io.ashlar.ops.report.Times;
+import io.ashlar.ops.volume.ClusterEncryption;
 import io.ashlar.ops.volume.RewriteRequest;
 import io.ashlar.ops.volume.VolumeCreation;
 import java.nio.file.Path;
@@ -322,9 +323,10 @@ public final class StoreRestore {
                     "the plan leaves every volume out: if they were deleted by mistake, add --at with an earlier time");
         }
         if (options.masterKey.isEmpty()
-                && pending.stream().anyMatch(each -> each.from.backup().encrypted())) {
+                && pending.stream().anyMatch(each -> each.from.backup().encrypted())
+                && ClusterEncryption.state(cluster).current().isEmpty()) {
             return Optional.of(
-                    "volumes were encrypted: add --master-key FILE to encrypt the new ones");
+                    "volumes were encrypted: run 'ashlar settings --encryption on', or add --master-key FILE to encrypt the new ones");
         }
         var _ = VolumeCreation.newKey(options.masterKey); // refuses an unusable file
         return space.lackOfServers(demands()).or(this::lackOfSpace);
@@ -380,10 +382,12 @@ public final class StoreRestore {
         Backups.Original saved = each.from.saved();
         RestoreOptions wanted =
                 RestoreOptions.of(
-                        RestoreOptions.Caller.OPERATOR,
-                        options.settings,
-                        VolumeCreation.newKey(
-                                options.masterKey.filter(_ -> each.from.backup().encrypted())));
+                                RestoreOptions.Caller.OPERATOR,
+                                options.settings,
+                                VolumeCreation.newKey(
+                                        options.masterKey.filter(
+                                                _ -> each.from.backup().encrypted())))
+                        .withClusterKey(cluster, name, each.from.backup());
         boolean instant =
                 cluster.findVolume(name)
                         .map(row -> isRestoring(each.from, row, true))

@@ -38,6 +38,21 @@ record AotDaemonTraining(Path directory, int firstPort, PrintWriter err) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
+    /** A command that the cache does not know spends a second more on loading and linking. */
+    private static final List<String> COMMON_COMMANDS =
+            List.of(
+                    "snapshot create train@s",
+                    "snapshot list train",
+                    "backup create train@s --store=s",
+                    "backup list train --store=s",
+                    "backup restore train@s --store=s --to=restored",
+                    "volume list",
+                    "volume show train",
+                    "volume delete restored",
+                    "status",
+                    "df",
+                    "events");
+
     /**
      * Runs one peer and one server with TLS, which the training cluster lacks, and uses a volume.
      */
@@ -79,10 +94,20 @@ record AotDaemonTraining(Path directory, int firstPort, PrintWriter err) {
         NbdConnector connector = NbdConnector.of(Optional.of(TlsFiles.in(tls())));
         try (BulkConnection client =
                 BulkConnection.attach(connector, HostPort.parse(address(2)), "train")) {
+            client.write(0, new byte[] {1});
             client.flush();
-        } catch (StorageException e) {
-            err.println("ashlar: training continues without an NBD client: " + e.getMessage());
+            Path store = Files.createDirectory(directory.resolve("store"));
+            execute(
+                    "store",
+                    "add",
+                    "s",
+                    store.toString(),
+                    "--save-kit=" + directory.resolve("kit"));
+        } catch (StorageException | IOException e) {
+            err.println("ashlar: training continues without a backup: " + Reason.of(e));
+            return;
         }
+        COMMON_COMMANDS.forEach(command -> execute(command.split(" ", -1)));
     }
 
     private String address(int number) {

@@ -27,6 +27,7 @@ import io.ashlar.ops.cli.session.ErrorHandler;
 import io.ashlar.ops.cli.session.OutputFormat;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.session.StandardOutput;
+import io.ashlar.ops.daemon.CompilerDirectives;
 import io.ashlar.ops.daemon.DeviceOption;
 import io.ashlar.ops.daemon.Preloading;
 import io.ashlar.ops.report.Times;
@@ -89,6 +90,7 @@ public final class Ashlar {
         Locale.setDefault(Locale.ENGLISH);
         DnsCache.configure();
         Preloading.begin();
+        CompilerDirectives.loadSoon();
         // Ratis' gRPC uses java.util.logging. Route that to SLF4J instead of the terminal.
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();

@@ -22,13 +22,13 @@ final class HelpGroups {
                             "volume mount unmount attach detach release relay host-key bench"),
                     new Group(
                             "Protect data",
-                            "snapshot store backup source replication remote rewrite hold"),
+                            "snapshot store backup source replication remote rewrite hold encryption"),
                     new Group(
                             "Monitor and diagnose",
-                            "status explain doctor events notify top df console support-bundle"),
+                            "status explain doctor events audit notify top df console support-bundle"),
                     new Group(
                             "Manage servers",
-                            "machine cluster server metadata device mirror balance settings resume"),
+                            "machine secret cluster server metadata device mirror balance settings resume"),
                     new Group(
                             "Run services",
                             "agent runner api token job csi csi-failover csi-share"));

@@ -29,7 +29,7 @@ enum LoginUse {
     private static final String FOR_WHOLE_CLUSTER =
             String.join(
                     "|",
-                    "status|explain|balance|machine list",
+                    "status|explain|audit|balance|machine list",
                     "server (list|(un)?drain|maintenance (enter|exit))|device (un)?drain");
     private static final String LOCAL =
             String.join(
@@ -91,7 +91,7 @@ enum LoginUse {
         return name(command) + directOption(command).map(option -> " " + option).orElse("");
     }
 
-    private static String name(ParseResult command) {
+    static String name(ParseResult command) {
         return command.commandSpec().qualifiedName().replaceFirst("^ashlar ", "");
     }
 

@@ -1,6 +1,7 @@
 package io.ashlar.ops.cli;
 
 import io.ashlar.ops.backup.cli.BackupCommands;
+import io.ashlar.ops.backup.cli.CopyCommand;
 import io.ashlar.ops.backup.cli.RewindCommand;
 import io.ashlar.ops.backup.cli.RewriteCommands;
 import io.ashlar.ops.backup.cli.ScheduledBackupCommands;
@@ -10,6 +11,7 @@ import io.ashlar.ops.cli.config.TrustedNetworkOption;
 import io.ashlar.ops.cli.session.Confirmation;
 import io.ashlar.ops.cli.session.DevClusters;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.health.cli.AuditCommand;
 import io.ashlar.ops.health.cli.DoctorCommand;
 import io.ashlar.ops.health.cli.EventsCommand;
 import io.ashlar.ops.health.cli.ExplainCommand;
@@ -40,8 +42,10 @@ import io.ashlar.ops.machine.cli.ResumeCommand;
 import io.ashlar.ops.machine.cli.ServerCommand;
 import io.ashlar.ops.replication.cli.RemoteCommands;
 import io.ashlar.ops.replication.cli.ReplicationCommands;
+import io.ashlar.ops.secret.cli.SecretCommands;
 import io.ashlar.ops.snapshot.cli.HoldCommands;
 import io.ashlar.ops.snapshot.cli.SnapshotCommands;
+import io.ashlar.ops.volume.cli.EncryptionCommands;
 import io.ashlar.ops.volume.cli.ReleaseCommand;
 import io.ashlar.ops.volume.cli.SettingsCommand;
 import io.ashlar.ops.volume.cli.VolumeCommands;
@@ -113,6 +117,7 @@ final class Subcommands {
         all.put("support-bundle", () -> new SupportBundleCommand(session, environment));
         all.put("resume", () -> new ResumeCommand(session, Confirmation.onTerminal()));
         all.put("events", () -> new EventsCommand(session));
+        all.put("audit", () -> new AuditCommand(session));
         all.put("notify", () -> new NotifyCommands(session));
         all.put("top", () -> new TopCommand(session));
         all.put("df", () -> new DfCommand(session));
@@ -128,7 +133,9 @@ final class Subcommands {
         all.put("mirror", () -> new MirrorCommands(session));
         all.put("balance", () -> new BalanceCommand(session));
         all.put("settings", () -> new SettingsCommand(session));
+        all.put("encryption", () -> new EncryptionCommands(session));
         all.put("token", () -> new TokenCommands(session));
+        all.put("secret", () -> new SecretCommands(session));
         all.put("host-key", () -> new HostKeyCommands(session));
         all.put("metadata", () -> new MetadataCommand(session));
         all.put("runner", () -> new RunnerCommand(session));
@@ -174,7 +181,11 @@ final class Subcommands {
                         CommandLine.getCommandMethods(parent.getCommand().getClass(), null));
         switch (parent.getCommandName()) {
             case "backup" -> children.addAll(ScheduledBackupCommands.all(session));
-            case "store" -> children.add(new RewindCommand(session, Confirmation.onTerminal()));
+            case "store" ->
+                    children.addAll(
+                            List.of(
+                                    new CopyCommand(session),
+                                    new RewindCommand(session, Confirmation.onTerminal())));
             case "server" -> children.add(new MaintenanceCommands(session));
             default -> {}
         }

@@ -46,7 +46,7 @@ record TokenCommands(Session session) {
                             required = true,
                             paramLabel = "ROLE",
                             description =
-                                    "viewer only reads; volumes also changes volumes; admin also changes servers and selectors; replication only pulls what is offered to its remote.")
+                                    "viewer only reads; volumes also changes volumes; operator also drains and maintains servers; admin may do everything; replication only pulls what is offered to its remote.")
                     Role role,
             @Option(
                             names = "--remote",
@@ -120,7 +120,7 @@ record TokenCommands(Session session) {
                 snapshotBytes.isPresent()
                         ? new Tokens(session).create(request, storage)
                         : new Tokens(session).createWithDefault(request, storage);
-        if (lifetime.isEmpty() && role != Role.ADMIN && !created.token().renews()) {
+        if (lifetime.isEmpty() && !role.includes(Role.OPERATOR) && !created.token().renews()) {
             startRenewal(name);
         }
         session.print(TokensReport.Created.of(created.token(), created.secret()));

@@ -88,7 +88,8 @@ record WaitOptions(Session session) implements IExecutionStrategy {
         } catch (StorageException e) {
             throw new ExecutionException(command, e.getMessage(), e);
         }
-        return new CommandLine.RunLast().execute(all);
+        // Only now, so that a command in the background is recorded once.
+        return new AuditStrategy(session, new CommandLine.RunLast()).execute(all);
     }
 
     /** A flag may have a value, as in {@code --wait=false}. */

@@ -31,6 +31,11 @@ public interface ClusterAccess extends MetadataClient {
      */
     default void checkNotCancelled() {}
 
+    /** False for a command that runs without a cluster. Its requests then fail. */
+    default boolean isConfigured() {
+        return true;
+    }
+
     /** Whether a refusal may advise options that only the command line has. */
     default boolean hasCommandLineOptions() {
         return true;

@@ -1,7 +1,9 @@
 package io.ashlar.ops.cluster;
 
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.Printable;
+import io.ashlar.metadata.model.Caller;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.TextForm;
@@ -31,7 +33,10 @@ public record EventsReport(List<Event> events) implements Report {
             String kind,
             String volume,
             String server,
-            String message)
+            String message,
+            @JsonPropertyDescription(
+                            "Who caused it, as in the audit log; empty if the cluster has only observed it.")
+                    String actor)
             implements Report {
 
         /** Converts a stored event. */
@@ -42,12 +47,20 @@ public record EventsReport(List<Event> events) implements Report {
                     row.kind().name().toLowerCase(Locale.ROOT).replace('_', '-'),
                     row.volume(),
                     row.server(),
-                    EventsReport.message(row));
+                    EventsReport.message(row),
+                    row.actor());
         }
 
         @Override
         public String text() {
-            return Times.local(Instant.parse(at)) + "  " + Printable.line(message);
+            // The message names a token already.
+            String by =
+                    actor.isEmpty()
+                                    || message.startsWith(
+                                            actor.replace(Caller.TOKEN, "token ") + ": ")
+                            ? ""
+                            : " (by " + actor + ")";
+            return Times.local(Instant.parse(at)) + "  " + Printable.line(message + by);
         }
     }
 

@@ -3,6 +3,7 @@ package io.ashlar.ops.cluster;
 import io.ashlar.common.crypt.SealingKey;
 import io.ashlar.metadata.model.Delivery;
 import io.ashlar.metadata.model.ReceiverRow;
+import io.ashlar.metadata.model.SealedSecret;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -33,8 +34,7 @@ public final class ReceiverSecrets {
                 : Optional.of(row.settings());
     }
 
-    /** Sealed secrets depend on this text, so it must not change. */
     private static String subject(String name) {
-        return "the settings of receiver " + name;
+        return SealedSecret.Kind.RECEIVER.subject(name);
     }
 }

@@ -73,7 +73,7 @@ final class AnonymousApi {
         caller =
                 new Caller(
                         Caller.ANONYMOUS,
-                        new TokenClient(metadata, Optional.empty(), Caller.ANONYMOUS),
+                        new TokenClient(metadata, Optional.empty(), Caller.ANONYMOUS, ""),
                         () -> true);
     }
 
@@ -86,7 +86,8 @@ final class AnonymousApi {
                                 request.path(),
                                 request.query(),
                                 Map.of(),
-                                ByteBuffer.allocate(0)));
+                                ByteBuffer.allocate(0),
+                                ""));
         return result.content.response(result.status, request);
     }
 

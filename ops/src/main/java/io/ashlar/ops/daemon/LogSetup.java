@@ -48,10 +48,15 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         }
         Logger root = logs.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(level("ashlar.log"));
-        RateLimitedAppender limited = new RateLimitedAppender(standardError(logs));
+        RateLimitedAppender limited = new RateLimitedAppender(standardError(logs, layout(logs)));
         limited.setContext(logs);
         limited.start();
         root.addAppender(limited);
+        // These lines are JSON, and none may be dropped.
+        Logger audit = logs.getLogger(AuditJournal.LOGGER);
+        audit.setLevel(root.getLevel() == Level.OFF ? Level.OFF : Level.INFO);
+        audit.setAdditive(false);
+        audit.addAppender(standardError(logs, layout(logs, "%msg%n")));
         logs.getLogger("org.apache.ratis").setLevel(level("ashlar.log.ratis"));
         // Ratis' pause monitor logs a multi-line warning for every garbage collection or delay
         // above 300 ms.
@@ -77,10 +82,11 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         return Level.toLevel(System.getProperty(property, "OFF"));
     }
 
-    private static ConsoleAppender<ILoggingEvent> standardError(LoggerContext logs) {
+    private static ConsoleAppender<ILoggingEvent> standardError(
+            LoggerContext logs, PatternLayout layout) {
         LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
         encoder.setContext(logs);
-        encoder.setLayout(layout(logs));
+        encoder.setLayout(layout);
         encoder.start();
         ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
         appender.setContext(logs);
@@ -92,10 +98,14 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     }
 
     static PatternLayout layout(LoggerContext logs) {
+        return layout(logs, LINE);
+    }
+
+    private static PatternLayout layout(LoggerContext logs, String pattern) {
         PatternLayout layout = new PatternLayout();
         layout.setContext(logs);
         layout.getInstanceConverterMap().put("msg", EscapedMessage::new);
-        layout.setPattern(LINE);
+        layout.setPattern(pattern);
         layout.start();
         return layout;
     }

@@ -8,6 +8,7 @@ import io.ashlar.metadata.raft.MetadataPeer;
 import io.ashlar.metadata.raft.PeerConfig;
 import io.ashlar.metadata.raft.SharedRegistries;
 import io.ashlar.ops.health.notify.Notifier;
+import io.ashlar.ops.work.PeriodicTask;
 
 /**
  * Runs a metadata peer with its notifier, and collects its metrics and those of Ratis. At most one
@@ -19,10 +20,12 @@ public final class MetadataProcess implements AutoCloseable {
     private final MetadataPeer peer;
     private final Export shown;
     private final Runnable stopNotifier;
+    private final PeriodicTask journal;
 
     private MetadataProcess(PeerConfig config, Metrics metrics, MetadataPeer peer) {
         this.stopNotifier =
                 Notifier.start(config.id(), config.directory(), peer.local(), config.tls());
+        this.journal = AuditJournal.start(peer.local(), config.directory());
         this.metrics = metrics;
         this.peer = peer;
         this.shown = peer.showIn(metrics);
@@ -56,6 +59,7 @@ public final class MetadataProcess implements AutoCloseable {
     @Override
     public void close() {
         stopNotifier.run();
+        journal.close();
         shown.close();
         peer.close();
         metrics.close();

@@ -69,6 +69,7 @@ final class BalanceDiagnosis {
             case CLASS -> "a volume requires another device class";
             case ZONE -> "mirrors of an extent share a zone";
             case FILL -> "the devices are unevenly filled";
+            case LOCALITY -> "a volume is used on a machine that has no mirror of it";
         };
     }
 }

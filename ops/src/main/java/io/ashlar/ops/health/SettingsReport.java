@@ -14,15 +14,18 @@ import io.ashlar.ops.report.Warning;
 public record SettingsReport(
         @JsonUnwrapped StatusReport status,
         long undeletePeriodSeconds,
-        boolean deleteSnapshotsForSpace)
+        boolean deleteSnapshotsForSpace,
+        boolean encryption)
         implements Report {
 
-    /** Adds the settings for deletion to the status. */
-    public static SettingsReport of(StatusReport status, DeletionSettings deletion) {
+    /** Adds the settings for deletion and encryption to the status. */
+    public static SettingsReport of(
+            StatusReport status, DeletionSettings deletion, boolean encryption) {
         return new SettingsReport(
                 status,
                 deletion.undeletePeriod().map(Period::seconds).orElse(0L),
-                deletion.deleteSnapshotsForSpace());
+                deletion.deleteSnapshotsForSpace(),
+                encryption);
     }
 
     @Override
@@ -32,6 +35,8 @@ public record SettingsReport(
                 + (undeletePeriodSeconds == 0 ? "off" : new Period(undeletePeriodSeconds))
                 + ", delete snapshots for space "
                 + (deleteSnapshotsForSpace ? "on" : "off")
+                + "\nencrypt   new volumes "
+                + (encryption ? "on" : "off")
                 + Warning.text(status.problems());
     }
 }

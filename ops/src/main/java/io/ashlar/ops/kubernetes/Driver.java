@@ -188,7 +188,7 @@ public final class Driver implements AutoCloseable {
 
     private Claims claims(Supplier<MasterKeys> keys, OperationLocks locks) {
         Restores restores =
-                new Restores(cluster, () -> Volumes.newKey(keys), options.restoreWait());
+                new Restores(cluster, () -> Volumes.newKey(cluster, keys), options.restoreWait());
         stops.add(restores::close);
         Optional<Kubernetes> kubernetes = options.kubernetes().map(Kubernetes::new);
         kubernetes.ifPresent(api -> {

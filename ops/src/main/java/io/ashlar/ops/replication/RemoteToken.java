@@ -4,6 +4,7 @@ import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.crypt.SealingKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.SealedSecret;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.RemoteSettings;
 import io.ashlar.ops.apiclient.TokenFile;
@@ -43,7 +44,7 @@ public final class RemoteToken {
     }
 
     private static String subject(String remote) {
-        return "the token of remote '" + remote + "'";
+        return SealedSecret.Kind.REMOTE.subject(remote);
     }
 
     private static SealingKey key(Optional<TlsFiles> tls) {

@@ -1,6 +1,7 @@
 package io.ashlar.ops.replication;
 
 import io.ashlar.common.config.Period;
+import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
@@ -170,16 +171,16 @@ record ReplicaCreation(MetadataClient metadata, RemoteRow row, RemoteCluster rem
         for (GroupOffer.OfferedVolume volume :
                 volumes.stream().filter(each -> isMissing(each, id)).toList()) {
             RemoteSettings wanted = row.settings();
+            Optional<WrappedKey> key = newKey(volume);
             VolumePolicy policy =
                     new VolumePolicy(wanted.mirrors() == 0 ? volume.mirrors() : wanted.mirrors(), 1)
-                            .withKey(
-                                    VolumeCreation.newKey(
-                                            Optional.of(Path.of(wanted.masterKeyFile()))
-                                                    .filter(_ -> volume.encrypted())));
+                            .withKey(key);
             new VolumeCreation(
                             metadata,
-                            VolumeSettings.NONE.with(
-                                    VolumeSetting.COMPRESSION, volume.compression()),
+                            key.isPresent()
+                                    ? VolumeSettings.NONE
+                                    : VolumeSettings.NONE.with(
+                                            VolumeSetting.COMPRESSION, volume.compression()),
                             Map.of(CREATED_FOR, id.toString()))
                     .create(
                             volume.name(),
@@ -188,6 +189,14 @@ record ReplicaCreation(MetadataClient metadata, RemoteRow row, RemoteCluster rem
                             policy,
                             volume.blockSize());
         }
+    }
+
+    private Optional<WrappedKey> newKey(GroupOffer.OfferedVolume volume) {
+        return VolumeCreation.newKey(
+                        Optional.of(row.settings().masterKeyFile())
+                                .filter(file -> volume.encrypted() && !file.isEmpty())
+                                .map(Path::of))
+                .or(() -> VolumeCreation.clusterKey(metadata, volume.encrypted()));
     }
 
     private boolean isMissing(GroupOffer.OfferedVolume volume, UUID group) {
@@ -202,10 +211,12 @@ record ReplicaCreation(MetadataClient metadata, RemoteRow row, RemoteCluster rem
                     "the name of volume '%s' is taken here: rename one of the two"
                             .formatted(volume.name()));
         }
-        if (volume.encrypted() && row.settings().masterKeyFile().isEmpty()) {
+        if (volume.encrypted()
+                && row.settings().masterKeyFile().isEmpty()
+                && newKey(volume).isEmpty()) {
             throw new StorageException(
                     ErrorCode.LOCKED,
-                    "volume '%s' is encrypted: run 'ashlar remote set %s --master-key FILE'"
+                    "volume '%s' is encrypted: run 'ashlar settings --encryption on', or 'ashlar remote set %s --master-key FILE'"
                             .formatted(volume.name(), row.name()));
         }
         return existing.isEmpty();

@@ -143,6 +143,9 @@ record SettingsCopy(MetadataClient metadata, ReplicationRow row, GroupOffer offe
                 .only(VolumeSetting::isReplicated)
                 .differingFrom(own)
                 .only(setting ->
+                        setting != VolumeSetting.COMPRESSION
+                                || volume(member.id).policy().key().isEmpty())
+                .only(setting ->
                         own.get(setting).equals(previous.get(setting))
                                 || (!own.isSet(setting) && replacesDefault(member, setting, first)))
                 .toText()

@@ -1,6 +1,7 @@
 package io.ashlar.ops.runner;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.config.ProcessRole;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -45,7 +46,8 @@ public final class Runner implements AutoCloseable {
     private Runner(String name, List<HostPort> group, Optional<TlsFiles> tls) {
         RaftMetadataClient client =
                 new RaftMetadataClient(group, RaftMetadataClient.DEFAULT_LIMIT, tls)
-                        .abridgingViews();
+                        .abridgingViews()
+                        .limitedTo(ProcessRole.RUNNER);
         client.countIn(metrics);
         this.metadata = client;
         RunnerClock clock = RunnerClock.SYSTEM;

@@ -17,6 +17,7 @@ import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.DrillVolume;
+import io.ashlar.metadata.model.EncryptionRow;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.FlushedPosition;
@@ -286,6 +287,12 @@ public final class Rebuild {
             }
         }
         volumes.values().forEach(volume -> add(volume, rows));
+        // The setting is lost. No new volume is left unencrypted until the operator has decided.
+        if (volumes.values().stream()
+                .flatMap(volume -> volume.key().stream())
+                .anyMatch(key -> key.master().isGenerated())) {
+            rows.add(new TableRow.Encryption(EncryptionRow.NONE.withRequired(true)));
+        }
         return rows;
     }
 

@@ -7,6 +7,7 @@ import io.ashlar.common.time.Polling;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.ops.cluster.Audit;
 import io.ashlar.ops.report.DoneReport;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -22,6 +23,9 @@ public record ClientReconnect(MetadataClient metadata, String volume) {
      */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    /** The action in the audit log. */
+    public static final String ACTION = "volume.reconnect";
+
     public DoneReport run() {
         // Every poll repeats the request with the same id. A new metadata leader does not know the
         // old leader's requests, and a server acts on each id only once.
@@ -31,6 +35,7 @@ public record ClientReconnect(MetadataClient metadata, String volume) {
                         TIMEOUT,
                         () -> metadata.ask(query, Answer.Reconnect.class).awaited(),
                         List::isEmpty);
+        new Audit(ACTION, volume, "").record(metadata);
         if (!awaited.isEmpty()) {
             throw new StorageException(
                     ErrorCode.UNAVAILABLE,

@@ -1,5 +1,6 @@
 package io.ashlar.ops.volume;
 
+import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Rewraps volume keys with the current master key. The volume keys and the data do not change. */
 public record KeyRewrap(MetadataClient metadata, MasterKeys keys) {
@@ -45,41 +47,48 @@ public record KeyRewrap(MetadataClient metadata, MasterKeys keys) {
     }
 
     /**
-     * Rewraps the keys of all encrypted volumes, including any created meanwhile. Each pass unwraps
-     * all of its keys before it changes one.
+     * Rewraps all volume keys that a selected master key wraps, including any created meanwhile.
+     * Each pass unwraps all of its keys before it changes one.
      */
-    public List<String> all() {
+    public List<String> all(Predicate<MasterId> selected) {
         Set<String> done = new LinkedHashSet<>();
-        List<VolumeRow> remaining = withOldMasterKey();
+        List<VolumeRow> remaining = withOldMasterKey(selected);
         while (!remaining.isEmpty()) {
             done.addAll(rewrap(remaining));
-            remaining = withOldMasterKey();
+            remaining = withOldMasterKey(selected);
         }
         return List.copyOf(done);
     }
 
     /** Lists the volumes whose keys are not wrapped by the current master key. */
-    private List<VolumeRow> withOldMasterKey() {
+    private List<VolumeRow> withOldMasterKey(Predicate<MasterId> selected) {
+        return withData(metadata).stream()
+                .filter(row ->
+                        row.policy()
+                                .key()
+                                .map(WrappedKey::master)
+                                .filter(master ->
+                                        !master.equals(keys.current()) && selected.test(master))
+                                .isPresent())
+                .toList();
+    }
+
+    /** Lists all volumes, including the deleted ones that can be undeleted or have snapshots. */
+    static List<VolumeRow> withData(MetadataClient metadata) {
         // The deleted ones are read before and after the others, so that neither a concurrent
         // deletion nor an undelete hides a volume.
         Map<VolumeId, VolumeRow> all = new LinkedHashMap<>();
-        addRecoverable(all);
+        addRecoverable(metadata, all);
         metadata.volumePages()
                 .withRetained()
                 .all(false)
                 .volumes()
                 .forEach(row -> all.put(row.id(), row));
-        addRecoverable(all);
-        return all.values().stream()
-                .filter(row ->
-                        row.policy()
-                                .key()
-                                .filter(key -> !key.master().equals(keys.current()))
-                                .isPresent())
-                .toList();
+        addRecoverable(metadata, all);
+        return List.copyOf(all.values());
     }
 
-    private void addRecoverable(Map<VolumeId, VolumeRow> to) {
+    private static void addRecoverable(MetadataClient metadata, Map<VolumeId, VolumeRow> to) {
         new RecoverableVolumes(metadata)
                 .list("")
                 .forEach(each -> to.put(each.row().id(), each.row()));

@@ -37,7 +37,12 @@ public record VolumeClone(MetadataClient metadata, String source, String cloneNa
         SnapshotName temporary = new SnapshotName(source, stem() + request);
         Optional<VolumeView> clone;
         try {
-            clone = attempt(temporary, create).or(() -> takeAndClone(temporary, create));
+            // A needless attempt would leave a refusal in the audit log.
+            boolean repeated =
+                    snapshots().stream().anyMatch(row -> row.name().equals(temporary.snapshot()))
+                            || metadata.findView(new Query.ShowVolume(cloneName)).isPresent();
+            clone = repeated ? attempt(temporary, create) : Optional.empty();
+            clone = clone.or(() -> takeAndClone(temporary, create));
         } catch (StorageException e) {
             try {
                 deleteSnapshots(_ -> true);

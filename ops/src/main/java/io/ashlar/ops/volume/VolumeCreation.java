@@ -7,6 +7,7 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.model.EncryptionRow;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -51,6 +52,18 @@ public final class VolumeCreation {
     /** Generates a volume key, wrapped by the first master key in the file, if a file is given. */
     public static Optional<WrappedKey> newKey(Optional<Path> masterKeys) {
         return masterKeys.map(file -> MasterKeys.open(file).wrap(VolumeKey.random()));
+    }
+
+    /**
+     * Generates a volume key under the cluster's master key, if it has one and the setting is on or
+     * the key is {@code needed}. The leader does the same for a volume without a key, so only a
+     * caller whose other choices depend on the key needs this.
+     */
+    public static Optional<WrappedKey> clusterKey(MetadataClient metadata, boolean needed) {
+        EncryptionRow row = ClusterEncryption.state(metadata);
+        return row.current()
+                .filter(_ -> needed || row.required())
+                .map(master -> WrappedKey.derived(master, UUID.randomUUID().toString()));
     }
 
     /** Creates a volume with the default block size. */

@@ -7,6 +7,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Lease;
+import io.ashlar.ops.cluster.Audit;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -26,6 +27,9 @@ public record VolumeHandover(MetadataClient metadata, String volume) {
      */
     private static final Duration RESEND_INTERVAL = Duration.ofSeconds(1);
 
+    /** The action in the audit log. */
+    public static final String ACTION = "volume.handover";
+
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     public HandoverReport run(Optional<ServerId> to) {
@@ -35,6 +39,7 @@ public record VolumeHandover(MetadataClient metadata, String volume) {
         if (wanted.from().equals(wanted.to())) {
             return report(wanted, wanted.epoch(), startNanos);
         }
+        new Audit(ACTION, volume, "to=" + wanted.to()).record(metadata);
         long sentAt = startNanos;
         while (System.nanoTime() - startNanos < TIMEOUT.toNanos()) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());

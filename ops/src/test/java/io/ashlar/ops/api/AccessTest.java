@@ -4,20 +4,27 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.time.Polling;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.AuditEntry;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -30,122 +37,123 @@ class AccessTest {
 
     /**
      * Every route: the kinds of token that may use it, and a well-formed body. The kinds are p
-     * (viewer with a prefix), v (viewer), P (volumes with a prefix), V (volumes), R (replication)
-     * and A (admin). In a body, VOLUME stands for a volume's name.
+     * (viewer with a prefix), v (viewer), P (volumes with a prefix), V (volumes), O (operator), R
+     * (replication) and A (admin). In a body, VOLUME stands for a volume's name.
      */
     private static final String ROUTES =
             """
-            getCluster pvPVA
-            getHealth vVA
-            getToken pvPVA
-            listVolumes pvPVA
-            createVolume PVA {'name':'VOLUME','size':1}
-            getVolume pvPVA
-            deleteVolume PVA
-            setDeleteProtection PVA {'enabled':false}
-            listDeletedVolumes pvPVA
-            undeleteVolume PVA {}
+            getCluster pvPVOA
+            getHealth vVOA
+            getToken pvPVOA
+            listVolumes pvPVOA
+            createVolume PVOA {'name':'VOLUME','size':1}
+            getVolume pvPVOA
+            deleteVolume PVOA
+            setDeleteProtection PVOA {'enabled':false}
+            listDeletedVolumes pvPVOA
+            undeleteVolume PVOA {}
             purgeVolume A
-            getPlacement pvPVA
-            getSpace pvPVA
-            getVolumeSpace pvPVA
-            explainVolume vVA
-            describeVolumeSettings pvPVA
-            changePolicy PVA {}
-            changeLabels PVA {}
-            growVolume PVA {'size':512}
-            renameVolume PVA {'name':'a-new'}
-            handOverVolume PVA {}
-            flattenVolume PVA
-            listSnapshots pvPVA
-            createSnapshot PVA {'name':'n'}
-            createSnapshotGroup PVA {'volumes':['a-none','VOLUME'],'name':'n'}
-            getSnapshot pvPVA
-            deleteSnapshot PVA
-            cloneSnapshot PVA {'name':'a-new'}
-            revertVolume PVA
-            listPublications pvPVA
-            publishVolume PVA {'node':'n'}
-            unpublishVolume PVA
-            listHostKeys pvPVA
-            createHostKey PVA {'host':'nqn.s'}
-            getHostKey PVA
-            rotateHostKey PVA
-            confirmHostKey PVA
-            removeHostKey PVA
-            listBackupStores pvPVA
-            listBackups pvPVA
-            createBackup PVA {}
-            deleteBackup PVA
-            verifyBackup PVA
-            restoreBackup PVA {'to':'a-new'}
-            listSources vVA
+            getPlacement pvPVOA
+            getSpace pvPVOA
+            getVolumeSpace pvPVOA
+            explainVolume vVOA
+            describeVolumeSettings pvPVOA
+            changePolicy PVOA {}
+            changeLabels PVOA {}
+            growVolume PVOA {'size':512}
+            renameVolume PVOA {'name':'a-new'}
+            handOverVolume PVOA {}
+            flattenVolume PVOA
+            listSnapshots pvPVOA
+            createSnapshot PVOA {'name':'n'}
+            createSnapshotGroup PVOA {'volumes':['a-none','VOLUME'],'name':'n'}
+            getSnapshot pvPVOA
+            deleteSnapshot PVOA
+            cloneSnapshot PVOA {'name':'a-new'}
+            revertVolume PVOA
+            listPublications pvPVOA
+            publishVolume PVOA {'node':'n'}
+            unpublishVolume PVOA
+            listHostKeys pvPVOA
+            createHostKey PVOA {'host':'nqn.s'}
+            getHostKey PVOA
+            rotateHostKey PVOA
+            confirmHostKey PVOA
+            removeHostKey PVOA
+            listBackupStores pvPVOA
+            listBackups pvPVOA
+            createBackup PVOA {}
+            deleteBackup PVOA
+            verifyBackup PVOA
+            restoreBackup PVOA {'to':'a-new'}
+            listSources vVOA
             importVolume A {'name':'a-new','address':'invalid'}
-            getRewrite pvPVA
-            finishRewrite PVA
-            undoRewrite PVA
-            listSnapshotSchedules pvPVA
-            scheduleSnapshots PVA {'volumes':['VOLUME'],'period':'1h','keep':1}
-            unscheduleSnapshots PVA
-            listBackupSchedules pvPVA
-            scheduleBackups PVA {'volumes':['VOLUME'],'store':'main','period':'1h'}
-            unscheduleBackups PVA
-            runBackupSchedule PVA
-            listSnapshotSelectors vVA
+            getRewrite pvPVOA
+            finishRewrite PVOA
+            undoRewrite PVOA
+            listSnapshotSchedules pvPVOA
+            scheduleSnapshots PVOA {'volumes':['VOLUME'],'period':'1h','keep':1}
+            unscheduleSnapshots PVOA
+            listBackupSchedules pvPVOA
+            scheduleBackups PVOA {'volumes':['VOLUME'],'store':'main','period':'1h'}
+            unscheduleBackups PVOA
+            runBackupSchedule PVOA
+            listSnapshotSelectors vVOA
             setSnapshotSelector A {'labels':{'a':'b'},'period':'1h','keep':1}
             removeSnapshotSelector A
-            listBackupSelectors vVA
+            listBackupSelectors vVOA
             setBackupSelector A {'labels':{'a':'b'},'store':'main','period':'1h'}
             removeBackupSelector A
             runBackupSelector A
-            drillBackupSchedule PVA
-            listServers vVA
-            getServer vVA
+            drillBackupSchedule PVOA
+            listServers vVOA
+            getServer vVOA
             removeServer A
-            drainServer A {'draining':false}
-            enterMaintenance A {'period':'8d'}
-            exitMaintenance A {'noWait':true}
+            drainServer OA {'draining':false}
+            enterMaintenance OA {'period':'8d'}
+            exitMaintenance OA {'noWait':true}
             removeDevice A
-            drainDevice A {'draining':false}
-            setDeviceClass A {'deviceClass':'ssd'}
-            listEvents pvPVA
-            streamEvents pvPVA
-            listJobs pvPVA
-            getJob pvPVA
-            getRates pvPVA
-            listStoredVolumes pvPVA
-            listRemotes vVA
+            drainDevice OA {'draining':false}
+            setDeviceClass OA {'deviceClass':'ssd'}
+            listEvents pvPVOA
+            streamEvents pvPVOA
+            listAuditRecords vVOA
+            listJobs pvPVOA
+            getJob pvPVOA
+            getRates pvPVOA
+            listStoredVolumes pvPVOA
+            listRemotes vVOA
             setRemote A {}
             removeRemote A
             listOffers R
             exchangePoint R {'id':'00000000-0000-0000-0000-000000000001','cluster':'x','role':'replica','lagMillis':0,'action':'status','point':0,'lastBytes':0,'lastMillis':0,'generation':0}
             listPointChanges R {'id':'00000000-0000-0000-0000-000000000001','volume':0,'offset':0}
             readPoint R {'id':'00000000-0000-0000-0000-000000000001','volume':0,'ranges':[]}
-            listReplications pvPVA
-            createReplication PVA {'name':'a-new','remote':'s','volumes':['VOLUME']}
-            getReplication pvPVA
-            changeReplication PVA {}
-            addToReplication PVA {'volumes':['VOLUME']}
+            listReplications pvPVOA
+            createReplication PVOA {'name':'a-new','remote':'s','volumes':['VOLUME']}
+            getReplication pvPVOA
+            changeReplication PVOA {}
+            addToReplication PVOA {'volumes':['VOLUME']}
             exchangeSettings R {'id':'00000000-0000-0000-0000-000000000001','periodSeconds':30}
-            deleteReplication PVA
-            demoteReplication PVA
-            promoteReplication PVA {}
-            rejoinReplication PVA
-            testReplication PVA {}
-            setCompression PVA {'compression':'off'}
-            getPublication pvPVA
-            getBackup pvPVA
-            getSnapshotSchedule pvPVA
-            getBackupSchedule pvPVA
-            getSnapshotSelector vVA
-            getBackupSelector vVA
-            unpublishAll PVA
-            cloneVolume PVA {'name':'a-new'}
-            getCapacity pvPVA
-            findSnapshots pvPVA
-            getSnapshotGroup pvPVA
-            changeSnapshotLabels PVA {}
-            cancelJob PVA
+            deleteReplication PVOA
+            demoteReplication PVOA
+            promoteReplication PVOA {}
+            rejoinReplication PVOA
+            testReplication PVOA {}
+            setCompression PVOA {'compression':'off'}
+            getPublication pvPVOA
+            getBackup pvPVOA
+            getSnapshotSchedule pvPVOA
+            getBackupSchedule pvPVOA
+            getSnapshotSelector vVOA
+            getBackupSelector vVOA
+            unpublishAll PVOA
+            cloneVolume PVOA {'name':'a-new'}
+            getCapacity pvPVOA
+            findSnapshots pvPVOA
+            getSnapshotGroup pvPVOA
+            changeSnapshotLabels PVOA {}
+            cancelJob PVOA
             """;
 
     private record Probe(String id, String allowed, String template) {
@@ -230,6 +238,8 @@ class AccessTest {
                         api.client("r", Role.REPLICATION, RemoteRow.tokenPrefix("dr"), Quota.NONE),
                         "V",
                         api.client("volumes", Role.VOLUMES, "", Quota.NONE),
+                        "O",
+                        api.client("operator", Role.OPERATOR, "", Quota.NONE),
                         "A",
                         api.admin);
         for (Probe probe : probes()) {
@@ -246,6 +256,97 @@ class AccessTest {
                 assertTrue(reply.status() < 500 && reply.status() != 401, context);
             });
         }
+    }
+
+    private static List<AuditEntry> changes(TestApi of) {
+        return of.cluster.audit().stream()
+                .filter(entry ->
+                        entry.result().equals(AuditEntry.OK)
+                                && !entry.action().equals("api.sign-in"))
+                .toList();
+    }
+
+    @Test
+    void everyRouteThatChangesSomethingLeavesOneRecordAlsoIfItIsRepeated(@TempDir Path store) {
+        List<String> recorded = new ArrayList<>();
+        for (Probe probe : probes()) {
+            try (TestApi fresh = new TestApi(store)) {
+                fresh.createWithSnapshot("a-1");
+                String request =
+                        probe.id.equals("createVolume")
+                                ? probe.on("a-2").replace(":1}", ":512}")
+                                : probe.on("a-1");
+                ApiClient bob = fresh.client("bob", Role.ADMIN, "", Quota.NONE).withKey("key");
+                List<TableRow> before = rows(fresh);
+                int known = changes(fresh).size();
+                int status = bob.send(request).status();
+                boolean changed = !before.equals(rows(fresh));
+                if (status != 202) {
+                    bob.send(request);
+                }
+                List<AuditEntry> added = changes(fresh).stream().skip(known).toList();
+                added.forEach(entry ->
+                        assertEquals(
+                                "token:bob 127.0.0.1",
+                                entry.actor() + " " + entry.source(),
+                                probe.id));
+                if (status == 202) { // a job goes on to make changes of its own
+                    assertEquals("job.start", added.getFirst().action(), probe.id);
+                } else if (changed || !added.isEmpty()) {
+                    // A clone of a volume needs a snapshot, which is deleted again.
+                    assertEquals(
+                            probe.id.equals("cloneVolume") ? 3 : 1, added.size(), probe.id + added);
+                }
+                added.forEach(_ -> recorded.add(probe.id));
+            }
+        }
+        assertTrue(
+                recorded.containsAll(
+                        List.of("createVolume", "deleteSnapshot", "publishVolume", "createBackup")),
+                recorded::toString);
+    }
+
+    private static List<TableRow> rows(TestApi of) {
+        return of.cluster
+                .ask(new Query.CopyTables(new UUID(1, 1), 0), Answer.TablePart.class)
+                .rows();
+    }
+
+    @Test
+    void signInsAndRefusalsAreRecordedWithoutSecrets() {
+        for (int i = 0; i < 3; i++) {
+            tenant.with("Authorization", "Bearer ashlar_secret")
+                    .send("GET /v1/ashlar_secret")
+                    .expect(401);
+            tenant.send("DELETE /v1/volumes/b-1").expect(403);
+        }
+        List<String> expected =
+                List.of(
+                        "anonymous api.sign-in  DENIED",
+                        "token:tenant api.request DELETE /v1/volumes/b-1 DENIED",
+                        "token:tenant api.sign-in tenant ok");
+        assertEquals(
+                expected,
+                Polling.until(
+                        Duration.ofMinutes(1),
+                        () ->
+                                api.cluster.audit().stream()
+                                        .filter(one -> one.action().startsWith("api."))
+                                        .map(one ->
+                                                String.join(
+                                                        " ",
+                                                        one.actor(),
+                                                        one.action(),
+                                                        one.subject(),
+                                                        one.result()))
+                                        .sorted()
+                                        .toList(),
+                        expected::equals));
+        assertEquals(
+                List.of("api.request", "api.sign-in"),
+                api.admin.list("/v1/audit?actor=tenant&limit=1", "action").stream()
+                        .sorted()
+                        .toList());
     }
 
     @Test

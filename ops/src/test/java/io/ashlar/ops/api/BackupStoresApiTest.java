@@ -115,6 +115,15 @@ class BackupStoresApiTest {
             assertHidesPaths(
                     "succeeded",
                     tenant.await(tenant.send("DELETE " + backups + "/mine").expect(202)));
+            assertEquals(
+                    List.of(
+                            "db@foreign token:admin",
+                            "db@nightly token:admin",
+                            "db@mine token:tenant"),
+                    api.cluster.audit().stream()
+                            .filter(entry -> entry.action().equals("backup.delete"))
+                            .map(entry -> entry.subject() + " " + entry.actor())
+                            .toList());
         }
     }
 

@@ -135,7 +135,7 @@ class PlatformRoutesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1,k,201", "2,k,201", "3,k,201", "2,new,201", "3,new,409"})
+    @CsvSource({"0,k,201", "1,k,201", "2,k,201", "1,new,201", "2,new,409"})
     void repeatingAnInterruptedCloneLeavesNoSnapshot(int commands, String key, int status) {
         String clone = "POST " + DISK + "/clone {'name':'a-2'}";
         var outage = api.cluster.on(Command.class).skipping(commands).loseRequest();
@@ -157,7 +157,7 @@ class PlatformRoutesTest {
         tenant.send("POST " + DISK + "/snapshots {'name':'until'}").expect(201);
         TokenRow token =
                 api.cluster.ask(new Query.ListTokens(), Answer.Tokens.class).tokens().getFirst();
-        TokenClient cluster = new TokenClient(api.cluster, Optional.empty(), token);
+        TokenClient cluster = new TokenClient(api.cluster, Optional.empty(), token, "");
         for (String previous : List.of("a-1@s", "", "a-1@until")) {
             assertEquals(
                     "",

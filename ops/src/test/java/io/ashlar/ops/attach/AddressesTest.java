@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Tests the order in which a client tries the cluster's servers. */
@@ -59,6 +60,21 @@ class AddressesTest {
             ClientMachine node = ClientMachine.named("Server-" + number + ".example.org");
             assertEquals(nbd(number), Addresses.of(choice, SERVERS, node::runs).getFirst());
         }
+    }
+
+    @Test
+    void anOwnerPrefersItsOwnMachineToTheLeaseHolder() {
+        CoordinatorChoice choice =
+                new CoordinatorChoice(
+                        new VolumeId(2), Optional.of(new ServerId("server-1")), Set.of());
+        Function<String, HostPort> firstFor =
+                name ->
+                        Addresses.localFirst(choice, SERVERS, ClientMachine.named(name)::runs)
+                                .getFirst();
+        assertEquals(nbd(3), firstFor.apply("server-3"));
+        assertEquals(nbd(1), firstFor.apply("server-2"), "its own server is down");
+        assertEquals(nbd(1), firstFor.apply("elsewhere"));
+        assertEquals(nbd(1), firstFor.apply("host"), "all servers are on its machine");
     }
 
     @Test

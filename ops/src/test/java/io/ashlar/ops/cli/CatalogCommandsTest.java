@@ -58,6 +58,7 @@ class CatalogCommandsTest {
             backup schedule: SetSchedule ProtectJob
             backup unschedule: RemoveJob
             store add: SetStore
+            store copy: RecordBackup ChangeVerification SetSchedule ProtectJob RemoveJob SetSelector RemoveSelector ApplySelectors
             notify add: AddReceiver RemoveReceiver
             notify test: TestReceiver
             notify remove: RemoveReceiver
@@ -81,7 +82,9 @@ class CatalogCommandsTest {
             machine token: CreateJoinToken
             machine revoke-token: RevokeJoinToken
             machine set: SetHostVolumes
-            machine remove: RemoveMachine DrainServer RemoveServer
+            secret replace: ReplaceKeys Reseal RevokeJoinToken
+            secret reseal: Reseal
+            machine remove: RemoveMachine DrainServer RemoveServer ReplaceKeys Reseal RevokeJoinToken
             cluster restart: EnterMaintenance ExitMaintenance
             job cancel: CancelOperation
             server drain: DrainServer
@@ -95,7 +98,9 @@ class CatalogCommandsTest {
             device undrain: DrainDevice
             mirror move: MoveMirrors
             cluster finalize: FinalizeUpgrade
-            settings: Configure SwitchBalancer ConfigureDeletion
+            settings: Configure SwitchBalancer ConfigureDeletion ConfigureEncryption
+            encryption confirm: ConfigureEncryption
+            encryption import: ConfigureEncryption
             dev: CreateVolume
             train: CreateVolume
             token create: CreateToken RenewToken
@@ -121,17 +126,21 @@ class CatalogCommandsTest {
             relay: TakeVolume UnpublishVolume RecordFreeze
             """;
 
-    /** These submit no catalog command, although the servers that they use or start may. */
+    /**
+     * These submit no catalog command but an audit record, although the servers that they use or
+     * start may.
+     */
     private static final String NOT_SUBMITTING =
             """
             volume etag, volume handover, volume list, volume reconnect, volume show,
             mount, unmount, machine list, machine tokens, machine adopt, cluster shutdown, cluster start,
-            csi-share, host-key list, host-key show, backup serve, source list, source wait,
+            csi-share, secret list, host-key list, host-key show, backup serve, source list, source wait,
             snapshot diff, snapshot list, snapshot mark, snapshot schedules,
             notify list, store kit, store list, store rewind, store show, login, logout, support-bundle,
             backup claims, backup delete, backup list, backup prune, backup release,
             backup schedules, backup tables, rewrite list, hold list, job list,
-            bench, detach, server list, status, explain, doctor, events, top, df, console,
+            bench, detach, server list, status, explain, doctor, events, audit,
+            encryption show, encryption kit, top, df, console,
             device adopt, device describe, device export, device grow, device inspect, device replace,
             device verify, balance, token list, metadata add, metadata check, metadata export,
             metadata import, metadata override, metadata readdress, metadata rebuild,
@@ -139,7 +148,7 @@ class CatalogCommandsTest {
             config init, completion, names, remote list, replication list, replication show
             """;
 
-    private static Stream<String> leaves(CommandLine command) {
+    static Stream<String> leaves(CommandLine command) {
         return command.getSubcommands().isEmpty()
                 ? Stream.of(command.getCommandSpec().qualifiedName().substring("ashlar ".length()))
                 : command.getSubcommands().values().stream().flatMap(CatalogCommandsTest::leaves);

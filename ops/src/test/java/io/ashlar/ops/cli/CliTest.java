@@ -363,7 +363,7 @@ class CliTest extends CommandRunner {
                 List.of("server-joined", "server-gone"), events.findValuesAsString("kind"), out);
         assertEquals("1970-01-01T00:00:01Z", events.get(1).get("at").asString());
         succeeds("events --volume db");
-        assertTrue(out.endsWith("  volume db was created, 1GiB\n"), out);
+        assertTrue(out.endsWith("  volume db was created, 1GiB (by alice@store-1)\n"), out);
         succeeds("events --last 1");
         assertTrue(out.endsWith("  server-2 is down\n"), out);
         succeeds("explain", "since  ");

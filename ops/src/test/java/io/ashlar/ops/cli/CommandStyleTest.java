@@ -40,13 +40,13 @@ class CommandStyleTest extends OnFakeSite {
                     "volume (undelete|(un)?protect|(un)?publish)|snapshot (diff|mark)|(un)?mount",
                     "store (add|set|kit|confirm|verification)|notify (add|test)",
                     "backup (claims|tables)|replication (demote|set|test)|rewrite abandon",
-                    "host-key (create|rotate|confirm)",
+                    "host-key (create|rotate|confirm)|secret reseal|encryption (kit|confirm|import)",
                     "source (move|skip-unreadable|abandon)",
                     "machine (adopt|revoke-token|set|tokens?)",
                     "device (adopt|describe|grow|inspect|replace|set-class)",
                     "metadata (add|check|export|import|override|readdress|rebuild|transfer)",
                     "remote (add|set)|token (create|renew|revoke)|config (check|example|init)",
-                    "init|detach|status|explain|doctor|resume|df|balance|settings|completion|names",
+                    "init|detach|status|explain|audit|doctor|resume|df|balance|settings|completion|names",
                     // These run for as long as the user wants.
                     "backup serve|agent|attach|api|csi(-failover|-share)?|runner|console|dev|train|bench|events|top");
 

@@ -73,7 +73,8 @@ class EveryOptionTest {
                     "store rewind",
                     "--as-of");
 
-    private static final Set<String> REPLACE_PARAMETERS = Set.of("--label", "--all");
+    private static final Set<String> REPLACE_PARAMETERS =
+            Set.of("--label", "--all", "--move-schedules");
 
     /** What these options need instead of their command's usual parameter. */
     private static final Map<String, String> LAST_WORD =

@@ -154,6 +154,17 @@ class LauncherTest {
         }
     }
 
+    @Test
+    void onlyATransferGetsCompilerDirectives() throws Exception {
+        Path launcher = installDistribution();
+        String option =
+                "-Dashlar.compiler.directives="
+                        + launcher.toRealPath().resolveSibling("backup-compiler.json");
+        assertTrue(start(launcher, List.of("backup", "create")).contains(option));
+        assertTrue(start(launcher, List.of("store", "copy")).contains(option));
+        assertFalse(start(launcher, List.of("bench", "db")).contains(option));
+    }
+
     /** One backup of a large volume may need the whole heap of the backup command. */
     @ParameterizedTest
     @CsvSource({"1536, 512, 1024", "16000, 4000, 4000", "64000, 8192, 8192"})

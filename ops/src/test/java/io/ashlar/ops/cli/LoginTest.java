@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.MachineList;
 import io.ashlar.common.config.ServerCertificate;
+import io.ashlar.common.crypt.MasterId;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.ops.api.TestApi;
@@ -112,7 +113,7 @@ class LoginTest extends CommandRunner {
                     "backup (claims|prune|release|repair|restore-all|serve|tables)|device (remove|set-class)",
                     "replication (add|create|delete|demote|promote|rejoin|set|test)",
                     "metadata (add|export|remove|transfer)|bench|doctor|resume|console|settings",
-                    "(remote|rewrite|source|hold|token|cluster|host-key) .*",
+                    "(remote|rewrite|source|hold|token|cluster|host-key|secret|encryption) .*",
                     "store (?!list).*|machine (?!list|adopt).*|support-bundle|notify .*");
 
     @AutoClose private final TestApi api;
@@ -130,6 +131,17 @@ class LoginTest extends CommandRunner {
         environment.put("ASHLAR_TOKEN", api.cluster.token("me", role, prefix, Quota.NONE));
         succeeds("login " + api.url(), "logged in to " + api.url(), "token 'me'");
         environment.remove("ASHLAR_TOKEN");
+    }
+
+    @Test
+    void aTenantsVolumesAndClonesFollowTheEncryptionSetting() {
+        logIn(Role.VOLUMES, "a-");
+        ashlar("volume create a-plain --size 1MiB");
+        MasterId master = api.cluster.requireEncryption();
+        ashlar("volume create a-new --size 1MiB");
+        ashlar("volume clone a-plain a-clone");
+        assertEquals(master, api.cluster.masterKeyOf("a-new"));
+        assertEquals(master, api.cluster.masterKeyOf("a-clone"));
     }
 
     private void assertSameAsDirect(String script) {

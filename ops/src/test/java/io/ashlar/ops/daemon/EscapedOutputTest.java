@@ -41,7 +41,7 @@ class EscapedOutputTest {
         for (Report report :
                 List.of(
                         new EventsReport.Event(
-                                1, "2026-01-01T00:00:00Z", "api-request", "", "", TEXT),
+                                1, "2026-01-01T00:00:00Z", "api-request", "", "", TEXT, ""),
                         new HoldsReport(
                                 List.of(
                                         new HoldsReport.Row(

@@ -10,6 +10,8 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.AuditFilter;
+import io.ashlar.metadata.model.AuditRow;
 import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -17,6 +19,8 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.attach.BulkExport;
+import io.ashlar.ops.backup.store.Backup;
+import io.ashlar.ops.backup.store.BackupKey;
 import io.ashlar.ops.backup.store.Backups;
 import io.ashlar.ops.backup.store.SnapshotSource;
 import io.ashlar.ops.cli.CommandRunner;
@@ -139,6 +143,54 @@ class BackupIT {
 
         io("new", "read -P 1 0 5M", "read -P 3 5M 4k", "read -P 1 5124k 1020k");
         io("new", "read -P 0 6M 1M", "read -P 1 7M 1M", "read -P 2 200M 1M");
+    }
+
+    @Test
+    void aMovedScheduleBuildsOnTheCopiesAndPrunesThem() throws IOException {
+        String other = Files.createDirectory(directory.resolve("other")).toString();
+        String otherKey =
+                Files.writeString(Files.createTempFile(directory, "key", ""), BackupKey.generate())
+                        .toString();
+        List<String> copy =
+                List.of(
+                        "store",
+                        "copy",
+                        store.toString(),
+                        other,
+                        "--source-key",
+                        key.toString(),
+                        "--target-key",
+                        otherKey);
+        try (Program _ = cluster.startRunner("mover", directory)) {
+            backup("schedule", "db", "--every", "52w", "--keep", "1");
+            cluster.ashlar("backup", "run", "db");
+            cluster.ashlar(Program.concat(copy, "--move-schedules"));
+            io("db", "write -P 3 4k 4k", "flush");
+            cluster.ashlar("backup", "run", "db");
+            cluster.ashlar("backup", "unschedule", "db");
+        }
+        store = Path.of(other);
+        key = Path.of(otherKey);
+
+        assertEquals(1, backup("list").get("backups").size());
+        List<AuditRow> records =
+                cluster.metadata()
+                        .ask(
+                                new Query.ReadAudit(1, false, 1000, AuditFilter.ALL),
+                                Answer.AuditRows.class)
+                        .rows();
+        assertTrue(
+                records.stream()
+                        .map(AuditRow::entry)
+                        .anyMatch(entry ->
+                                entry.action().equals("backup.delete")
+                                        && entry.detail().equals("store=" + other)));
+        try (Backups backups = Backups.open(other, Optional.of(BackupKey.read(key)))) {
+            Backup newest = backups.find("db", Optional.empty());
+            assertTrue(newest.sent() < 1024, newest.toString());
+        }
+        backup("restore", "db", "--to", "new");
+        io("new", "read -P 1 0 4k", "read -P 3 4k 4k", "read -P 1 8k 8184k", "read -P 2 200M 1M");
     }
 
     @Test

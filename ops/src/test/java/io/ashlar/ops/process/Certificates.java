@@ -37,7 +37,7 @@ final class Certificates {
 
     /** The same, with a certificate that is valid for this many days. */
     void renew(int days) {
-        signed(daemons(), "", "ca", "daemon", days);
+        signed(daemons(), "", "ca", "daemon", days, "");
     }
 
     /** Returns the directory to pass to {@code --tls}. */
@@ -45,10 +45,18 @@ final class Certificates {
         return directory("daemons");
     }
 
+    /** Returns the TLS directory of a process whose certificate imposes a role. */
+    Path withRole(String role) {
+        Path home = directory(role);
+        signed(home, "", "ca", "limited", DAYS, ",DNS:" + role + ".role.ashlar");
+        copy(daemons().resolve("ca.pem"), home.resolve("ca.pem"));
+        return home;
+    }
+
     /** Creates the certificate directory of a libnbd client that authenticates with this name. */
     Path client(String name) {
         Path home = directory(name);
-        signed(home, "client-", "client-ca", name, DAYS);
+        signed(home, "client-", "client-ca", name, DAYS, "");
         copy(daemons().resolve("ca.pem"), home.resolve("ca-cert.pem"));
         return home;
     }
@@ -73,7 +81,8 @@ final class Certificates {
         openssl(home.resolve(name + ".key"), home.resolve(name + ".pem"), common, DAYS, List.of());
     }
 
-    private void signed(Path home, String prefix, String authority, String common, int days) {
+    private void signed(
+            Path home, String prefix, String authority, String common, int days, String moreNames) {
         openssl(
                 home.resolve(prefix + "key.pem"),
                 home.resolve(prefix + "cert.pem"),
@@ -87,7 +96,7 @@ final class Certificates {
                         "-addext",
                         "basicConstraints=critical,CA:FALSE",
                         "-addext",
-                        "subjectAltName=IP:127.0.0.1"));
+                        "subjectAltName=IP:127.0.0.1" + moreNames));
     }
 
     private static void openssl(

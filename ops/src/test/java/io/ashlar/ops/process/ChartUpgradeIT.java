@@ -6,11 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.config.ProcessRole;
 import io.ashlar.common.crypt.Sha256;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -196,6 +202,34 @@ class ChartUpgradeIT {
                 ChartIT.find(objects, "Secret", "ashlar-credentials").get("data").has("tls.key"));
         assertTrue(objects.toString().contains("--nbd-tls=mutual"));
         assertFalse(objects.toString().contains("--trusted-network"));
+    }
+
+    @Test
+    void theNodePluginsGetOnlyACertificateWithTheirRole() throws Exception {
+        List<JsonNode> objects = render();
+        JsonNode own = ChartIT.find(objects, "Secret", "ashlar-node-credentials").get("data");
+        X509Certificate certificate = certificate(own.get("tls.crt"));
+        certificate.verify(
+                certificate(
+                                ChartIT.find(objects, "Secret", "ashlar-credentials")
+                                        .at("/data/ca.crt"))
+                        .getPublicKey());
+        assertEquals(Optional.of(ProcessRole.CSI_NODE), ProcessRole.of(certificate));
+        String plugins = ChartIT.find(objects, "DaemonSet", "ashlar-node").toString();
+        assertTrue(
+                plugins.contains("ashlar-node-credentials")
+                        && !plugins.contains("ashlar-credentials"),
+                plugins);
+
+        // The key of an earlier installation's CA is gone.
+        api.put(RUNNING);
+        assertFalse(render(UPGRADE).toString().contains("ashlar-node-credentials"));
+    }
+
+    private static X509Certificate certificate(JsonNode pem) throws CertificateException {
+        return (X509Certificate)
+                CertificateFactory.getInstance("X.509")
+                        .generateCertificate(new ByteArrayInputStream(pem.binaryValue()));
     }
 
     @Test

@@ -35,7 +35,8 @@ class ConsoleActionsIT {
                     "backups",
                     "replication",
                     "jobs",
-                    "events");
+                    "events",
+                    "audit");
 
     private final Browser browser = Browser.start(1280, 900);
 
@@ -242,7 +243,8 @@ class ConsoleActionsIT {
         become(cluster, "tenant --role volumes --prefix a- --quota-volumes 4");
         browser.awaitText("main", "25 %");
         assertFalse(browser.text("header").contains("Servers"));
-        for (String page : PAGES.stream().filter(name -> !name.equals("servers")).toList()) {
+        assertFalse(browser.text("header").contains("Audit"));
+        for (String page : PAGES.stream().filter(name -> !name.matches("servers|audit")).toList()) {
             visit(page);
             assertFalse(browser.text("main").contains("secret"), page);
         }

@@ -27,6 +27,7 @@ class CopyOperationTest {
                     "server (list|remove|undrain|maintenance .*)",
                     "device (adopt|describe|export|grow|inspect|remove|replace|undrain|verify)",
                     "(remote|hold|job|notify|token|metadata|config|store|host-key|cluster) .*",
+                    "audit|(secret|encryption) .*",
                     "machine (adopt|list|revoke-token|set|token|tokens)",
                     "init|agent|login|logout|mount|unmount|csi-failover|csi-share",
                     "bench|attach|detach|release|relay|status|explain|doctor|resume|events|top|df|balance",

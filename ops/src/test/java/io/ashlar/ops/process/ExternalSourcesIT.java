@@ -115,6 +115,7 @@ class ExternalSourcesIT {
     }
 
     @Test
+    @Tag("full")
     void aRestoreIsUsableAtOnceAndSurvivesItsRunnerAndItsCoordinator() throws Exception {
         byte[] model = image();
         Path store = Files.createDirectory(scratch.resolve("store"));

@@ -14,7 +14,8 @@ class GrowthTest {
     /** The commands that do nothing with a volume's extents, data, snapshots or schedules. */
     private static final List<String> UNRELATED =
             List.of(
-                    "(remote|job|notify|token|config|store|host-key|machine) .*",
+                    "(remote|job|notify|token|config|store|host-key|machine|encryption) .*",
+                    "audit|secret (list|reseal)",
                     "metadata (add|override|readdress|remove|transfer)",
                     "device (adopt|grow|remove|replace)|server remove",
                     "backup (release|tables)|hold release",
@@ -31,7 +32,7 @@ class GrowthTest {
     /** The commands that need a damaged cluster or an encrypted volume. */
     private static final List<String> NOT_MEASURED =
             List.of(
-                    "volume (override|rekey)|resume|metadata (import|rebuild)",
+                    "volume (override|rekey)|secret replace|resume|metadata (import|rebuild)",
                     "source (abandon|move|skip-unreadable)");
 
     private static final List<String> STEPS =

@@ -337,6 +337,7 @@ class HostRelayIT {
     }
 
     @Test
+    @Tag("full")
     void aFreezeEndsWithoutTheMetadataGroupAndWithoutTheRelay() throws IOException {
         cluster.createVolume("vm5", "8MiB");
         Program relay = relay("a5");

@@ -57,8 +57,13 @@ class PrometheusIT {
     void eachAlertFiresInItsFaultAndNoneOtherwise(@TempDir Path scratch) throws Exception {
         Prometheus.require();
         Writer.require();
-        // This takes about 20 s of CPU time.
-        Program.run(Duration.ofMinutes(5), "promtool", "test", "rules", "metrics/alerts.test.yaml");
+        Program.run(
+                Duration.ofMinutes(5),
+                "promtool",
+                "test",
+                "rules",
+                "metrics/alerts.test.yaml",
+                "metrics/daily-alerts.test.yaml");
         try (LocalCluster cluster =
                         LocalCluster.startPlain(
                                 "prometheus",

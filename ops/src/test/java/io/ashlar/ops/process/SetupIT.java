@@ -11,29 +11,20 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Runs {@code init} and {@code join} without systemd, with a directory and six ports for each
- * machine.
- */
+/** Tests {@code init} and {@code join}. */
 @Tag("long")
 @Tag("full")
-class SetupIT {
-
-    private static final Duration LIMIT = Duration.ofMinutes(6);
+class SetupIT extends LocalMachines {
 
     /** The files that mark the steps of a setup, in their order. */
     private static final List<String> STEPS =
@@ -45,24 +36,6 @@ class SetupIT {
                     "metadata.pid",
                     "server.pid",
                     "server.ready");
-
-    /** A loopback address of its own keeps the ports free. */
-    private final String address = "127.71.%d.1".formatted(ProcessHandle.current().pid() % 256);
-
-    @TempDir private Path scratch;
-
-    @BeforeEach
-    void linkTheLauncher() throws IOException {
-        Files.createSymbolicLink(scratch.resolve("bin"), Path.of("bin").toAbsolutePath());
-    }
-
-    @AfterEach
-    void stop() {
-        kill("node*");
-        shell(
-                "mkdir -p '%1$s' && cp --parents node*/*.log '%1$s'"
-                        .formatted(Path.of("target/setup-logs").toAbsolutePath()));
-    }
 
     @Test
     void oneMachineRunsWithoutSystemdByThePage() {
@@ -309,40 +282,11 @@ class SetupIT {
         on(machine, "volume export " + volume + " copy.raw && cmp -n 1M data copy.raw");
     }
 
-    private String setup(int machine, String words) {
-        return "bin/ashlar %s --dir node%d --address %s --first-port %d --device disk%d=1GiB"
-                .formatted(words, machine, address, 20000 + 10 * machine, machine);
-    }
-
     private static void assertContains(String text, String part) {
         assertTrue(text.contains(part), text);
     }
 
     private String token(int machine) {
         return ManualPage.tokens(on(machine, "machine token")).getFirst();
-    }
-
-    private static String command(int machine, String words) {
-        return "ASHLAR_CONFIG=node%d/ashlar.conf bin/ashlar %s".formatted(machine, words);
-    }
-
-    private String on(int machine, String words) {
-        return shell(command(machine, words));
-    }
-
-    private void kill(String machines) {
-        shell(
-                "for pid in $(cat %s/*.pid); do ! grep -qsF \"$PWD\" /proc/$pid/cmdline || kill -KILL $pid; done"
-                        .formatted(machines));
-    }
-
-    private Program start(String command) {
-        return Program.start(List.of("env", "-C", scratch.toString(), "bash", "-c", command));
-    }
-
-    private String shell(String command) {
-        try (Program program = start(command)) {
-            return program.succeed(LIMIT);
-        }
     }
 }

@@ -118,7 +118,8 @@ final class StatedLimits {
                         (_, n) ->
                                 new Command.SetStore(
                                         new StoreRow(
-                                                "s" + n, "/s" + n, "id", "sealed", "", false))),
+                                                "s" + n, "/s" + n, "id", "sealed", "", false, 0,
+                                                0))),
                 count("remotes", 32, (_, n) -> new Command.SetRemote("r" + n, REMOTE)),
                 count(
                         "replication groups",

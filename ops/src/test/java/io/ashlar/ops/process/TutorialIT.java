@@ -52,6 +52,7 @@ class TutorialIT {
                     String.join(
                             "|",
                             "\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}", // ids
+                            "\\(by [^)]+\\)", // the user
                             "(?<=127\\.0\\.0\\.1:)\\d+", // ports
                             "\\d{4}-\\d\\d-\\d\\d[ T][\\d:.]+(Z| UTC[-+\\d:]*)?|\\d{8}-\\d{6}", // times
                             "(?<=for )\\d+ s\\b|\\b\\d+s\\b", // ages

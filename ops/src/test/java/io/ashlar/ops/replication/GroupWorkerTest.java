@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
+import io.ashlar.common.crypt.MasterId;
+import io.ashlar.common.crypt.MasterKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
@@ -24,9 +26,12 @@ import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationState;
 import io.ashlar.metadata.model.replication.RoleChange;
 import io.ashlar.metadata.table.MemoryTables;
+import io.ashlar.ops.testing.MemoryCluster;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -52,6 +57,37 @@ class GroupWorkerTest extends OnTwoSites {
                 replica.discover(new ModelSite(3, () -> millis).served()));
         replica.accept(new Command.RenameVolume("log", "own", false));
         replicate();
+    }
+
+    private static MasterId encrypt(ModelSite site) {
+        MasterId key = MasterKey.generate(LocalDate.EPOCH).id();
+        site.masterKeys = Set.of(key);
+        site.report();
+        site.accept(MemoryCluster.encryptWith(key));
+        return key;
+    }
+
+    @Test
+    void aReplicaFollowsItsClustersEncryptionSetting() {
+        primary.accept(new Command.ChangeSettings("data", Map.of("compression", "zstd")));
+        MasterId key = encrypt(replica);
+        replicate();
+        assertEquals(key, replica.volume("data").volume().policy().key().orElseThrow().master());
+        assertEquals(primary.content(), replica.content());
+    }
+
+    @Test
+    void anEncryptedVolumeGetsAReplicaOnceThatCanBeEncrypted() {
+        primary.accept(new Command.DeleteReplication(ModelSite.GROUP, false));
+        List.of("data", "log")
+                .forEach(name ->
+                        primary.accept(new Command.RenameVolume(name, "old-" + name, true)));
+        encrypt(primary);
+        primary.offer();
+        assertNames("--encryption on", replica.discover(primary.served()));
+        MasterId key = encrypt(replica);
+        assertEquals("", replica.discover(primary.served()));
+        assertEquals(key, replica.volume("data").volume().policy().key().orElseThrow().master());
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.config.Period;
+import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
@@ -82,6 +83,7 @@ final class ModelSite implements MetadataClient, ReplicaVolumes {
 
     final Catalog catalog;
     long runner;
+    Set<MasterId> masterKeys = Set.of();
     private long free;
 
     /** Runs after each command that the site has accepted. */
@@ -152,6 +154,7 @@ final class ModelSite implements MetadataClient, ReplicaVolumes {
                         1,
                         spaceReport("", 1, (1L << 40) - free, free)
                                 .withLevel(ServerReport.LEVEL)
+                                .withMasterKeys(masterKeys)
                                 .withLoad(
                                         ServerLoad.NONE.withDeviceChecks(
                                                 new DeviceChecks(
@@ -172,7 +175,7 @@ final class ModelSite implements MetadataClient, ReplicaVolumes {
     void createVolume(String name) {
         accept(
                 new Command.CreateVolume(
-                        UUID.nameUUIDFromBytes(name.getBytes(UTF_8)),
+                        UUID.nameUUIDFromBytes((name + masterKeys).getBytes(UTF_8)),
                         name,
                         6L * Blocks.SIZE,
                         0,

@@ -159,7 +159,10 @@ public class FaultyClient implements ClusterAccess {
 
     @Override
     public Answer submit(Command command) {
-        return send(command, rules.iterator());
+        // The API sends these in the background, so they would use up a fault at random.
+        return send(
+                command,
+                (command instanceof Command.RecordAudit ? List.<Rule<?>>of() : rules).iterator());
     }
 
     @Override

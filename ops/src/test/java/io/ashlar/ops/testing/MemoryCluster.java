@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Period;
+import io.ashlar.common.crypt.MasterId;
+import io.ashlar.common.crypt.MasterKey;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
@@ -19,7 +21,12 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.AttachedClient;
+import io.ashlar.metadata.model.AuditEntry;
+import io.ashlar.metadata.model.AuditFilter;
+import io.ashlar.metadata.model.AuditRow;
 import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.Caller;
+import io.ashlar.metadata.model.EncryptionRow;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
@@ -41,6 +48,7 @@ import io.ashlar.metadata.table.TablesView;
 import io.ashlar.ops.cluster.Tokens;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +67,10 @@ import java.util.function.LongSupplier;
 public final class MemoryCluster extends FaultyClient {
 
     public static final ServerReport CURRENT = ServerReport.NONE.withLevel(ServerReport.LEVEL);
+
+    /** The sender of all commands. */
+    public static final Caller CALLER = new Caller("alice@store-1", "192.0.2.1", Set.of());
+
     private static final long START = Instant.parse("2026-12-23T13:10:00Z").toEpochMilli();
 
     private final Catalog catalog;
@@ -67,6 +79,7 @@ public final class MemoryCluster extends FaultyClient {
     private final Map<Class<?>, Long> received = new HashMap<>();
     private long passedMillis;
     private boolean takesSnapshots;
+    private boolean audited = true;
 
     /** Has no servers yet. The clock returns the leader's time in ms since 1970. */
     public MemoryCluster(LongSupplier clock) {
@@ -226,6 +239,29 @@ public final class MemoryCluster extends FaultyClient {
 
     public void useMasterKeys(MasterKeys keys) {
         servers.keySet().forEach(i -> heartbeat(i, CURRENT.withMasterKeys(Set.of(keys.current()))));
+    }
+
+    /** Returns the command that turns encryption on, with a key that nobody can unseal. */
+    public static Command encryptWith(MasterId key) {
+        return new Command.ConfigureEncryption(
+                new EncryptionRow(
+                        true,
+                        List.of(new EncryptionRow.Key(key, "a2V5", 1, false)),
+                        Optional.of(key),
+                        0));
+    }
+
+    /** Turns encryption on, and returns the master key's id. */
+    public MasterId requireEncryption() {
+        MasterKeys keys = MasterKeys.of(List.of(MasterKey.generate(LocalDate.EPOCH)));
+        useMasterKeys(keys);
+        accept(encryptWith(keys.current()));
+        return keys.current();
+    }
+
+    /** Returns the master key of a volume, which must be encrypted. */
+    public MasterId masterKeyOf(String volume) {
+        return volume(volume).volume().policy().key().orElseThrow().master();
     }
 
     /** Creates a token, and returns its secret. */
@@ -398,13 +434,31 @@ public final class MemoryCluster extends FaultyClient {
         return answer;
     }
 
+    /** Stops the audit log, which cannot describe a command that lacks its arguments. */
+    public synchronized void stopAudit() {
+        audited = false;
+    }
+
+    /** Returns the first 1,000 records of the audit log. */
+    public synchronized List<AuditEntry> audit() {
+        return catalog
+                .ask(new Query.ReadAudit(1, false, 1000, AuditFilter.ALL), Answer.AuditRows.class)
+                .rows()
+                .stream()
+                .map(AuditRow::entry)
+                .toList();
+    }
+
     @Override
     synchronized Answer deliver(Object request) {
         received.merge(request.getClass(), 1L, Long::sum);
         if (request instanceof Query query) {
             return catalog.ask(query);
         }
-        Answer answer = catalog.submit((Command) request);
+        Answer answer =
+                audited
+                        ? catalog.submit(CALLER, (Command) request)
+                        : catalog.submit((Command) request);
         if (takesSnapshots) {
             List<SnapshotRow> planned = snapshots().stream().filter(row -> !row.taken()).toList();
             take(planned);

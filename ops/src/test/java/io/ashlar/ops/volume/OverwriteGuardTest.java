@@ -30,7 +30,7 @@ class OverwriteGuardTest {
                 "server '%s' serves volume 'db': detach its clients"
                         .formatted(cluster.process(1).server());
         assertEquals(refusal + ", or add --force", refusal(cluster, db));
-        assertEquals(refusal, refusal(new TokenClient(cluster, Optional.empty(), token), db));
+        assertEquals(refusal, refusal(new TokenClient(cluster, Optional.empty(), token, ""), db));
     }
 
     private static String refusal(ClusterAccess cluster, VolumeRow volume) {

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -39,6 +40,7 @@ public final class Handshake {
 
     private final TlsMode tls;
     private final Function<String, Access> access;
+    private Consumer<String> denied = _ -> {};
     private final int maxOptions;
 
     private boolean encrypted;
@@ -210,7 +212,7 @@ public final class Handshake {
         if (name.get().isEmpty()) {
             return List.of(new Close(NO_DEFAULT));
         }
-        if (access.apply(name.get()) == Access.NONE) {
+        if (isDenied(name.get())) {
             return List.of(new Close("not allowed to attach '" + name.get() + "'"));
         }
         pending = new PendingQuery.ExportName(name.get());
@@ -459,7 +461,20 @@ public final class Handshake {
     }
 
     private boolean mayNotAttach(String name) {
-        return name.isEmpty() || access.apply(name) == Access.NONE;
+        return name.isEmpty() || isDenied(name);
+    }
+
+    private boolean isDenied(String name) {
+        boolean refused = access.apply(name) == Access.NONE;
+        if (refused) {
+            denied.accept(name);
+        }
+        return refused;
+    }
+
+    /** Sets what is told of each export that the client names, and has no access to. */
+    public void whenDenied(Consumer<String> listener) {
+        denied = listener;
     }
 
     private List<HandshakeEffect> notAttached(int code, String name) {

@@ -47,7 +47,7 @@ public record HostKey(TlsKey tls, String secret) {
     }
 
     private static String subject(String host) {
-        return "the key of NVMe host " + host;
+        return SealingKey.HOST_KEY_SUBJECT + host;
     }
 
     @Override

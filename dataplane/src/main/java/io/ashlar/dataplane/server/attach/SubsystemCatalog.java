@@ -13,9 +13,11 @@ import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.AuditSummary;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
+import io.ashlar.metadata.model.AuditEntry;
 import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.Publications;
@@ -60,6 +62,7 @@ public final class SubsystemCatalog implements SubsystemDirectory {
     private final Supplier<Optional<NvmePort>> ownPort;
     private final Supplier<List<ServerRow>> servers;
     private final SnapshotAttachments snapshots;
+    private final AuditSummary refusals;
 
     /**
      * Creates a catalog.
@@ -73,7 +76,9 @@ public final class SubsystemCatalog implements SubsystemDirectory {
             Placements placements,
             VolumeOpener opener,
             Supplier<Optional<NvmePort>> ownPort,
-            Supplier<List<ServerRow>> servers) {
+            Supplier<List<ServerRow>> servers,
+            AuditSummary refusals) {
+        this.refusals = refusals;
         this.cluster = cluster;
         this.discoveries = bounded(client);
         this.attaches = bounded(client);
@@ -82,6 +87,13 @@ public final class SubsystemCatalog implements SubsystemDirectory {
         this.opener = opener;
         this.ownPort = ownPort;
         this.servers = servers;
+    }
+
+    @Override
+    public void denied(String hostNqn, InetAddress source, String subsystemNqn) {
+        refusals.add(
+                AuditEntry.refusedHost(hostNqn, source.getHostAddress(), subsystemNqn),
+                System.nanoTime());
     }
 
     private static BoundedQueries bounded(MetadataClient client) {

@@ -292,6 +292,7 @@ class AuthenticatedQueueTest {
             connect(admin, 0, ANY_CONTROLLER);
             assertRefusesTheStranger(admin);
         }
+        Await.until(() -> server.deniedHosts.size() == 1);
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.ashlar.dataplane.server.ScriptedClient;
 import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.AuditSummary;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.NvmePort;
@@ -63,7 +64,8 @@ final class UnresolvedServersTest {
                         none,
                         new VolumeOpener(client, none),
                         () -> Optional.of(new NvmePort(own, 3)),
-                        List::of)
+                        List::of,
+                        AuditSummary.ofRefusals())
                 .discover(
                         "nqn.host",
                         Reply.of(

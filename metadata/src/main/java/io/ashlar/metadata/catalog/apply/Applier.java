@@ -67,6 +67,7 @@ public final class Applier {
             case Event.SourceChanged e -> SourceChanges.changed(tables, e);
             case Event.SourceAbandoned e -> SourceChanges.abandoned(tables, e);
             case Event.DeletionConfigured e -> DeletionChanges.configured(tables, e);
+            case Event.EncryptionConfigured e -> VolumeChanges.encryptionConfigured(tables, e);
             case Event.SnapshotsPlanned e -> SnapshotChanges.planned(tables, e);
             case Event.SnapshotTaken e -> SnapshotChanges.taken(tables, e);
             case Event.SnapshotDeleted e -> SnapshotChanges.deleted(tables, e);
@@ -143,6 +144,7 @@ public final class Applier {
             case Event.HoldReleased e -> HoldChanges.released(tables, e);
             case Event.MachinesChanged e -> MachineChanges.changed(tables, e);
             case Event.JoinTokensChanged e -> MachineChanges.tokensChanged(tables, e);
+            case Event.SecretsResealed e -> MachineChanges.resealed(tables, e);
             case Event.RequestsExpired e -> VolumeChanges.requestsExpired(tables, e);
             case Event.CertificatesReported e -> MachineChanges.certificatesReported(tables, e);
             case Event.SettingsChanged e ->

@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.metadata.catalog.rules.HostKeyRule;
 import io.ashlar.metadata.catalog.rules.MachineRule;
+import io.ashlar.metadata.catalog.rules.SealedRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.CertificateRow;
 import io.ashlar.metadata.model.JoinTokenRow;
@@ -39,6 +40,14 @@ final class MachineChanges {
         }
         e.removed().forEach(row -> tokens.remove(row.hash()));
         e.added().ifPresent(row -> tokens.put(row.hash(), row));
+        return Outcome.DONE;
+    }
+
+    static Outcome resealed(Tables tables, Event.SecretsResealed e) {
+        if (!SealedRule.areStored(tables, e.expected())) {
+            return new Outcome.Stale("a secret has changed meanwhile");
+        }
+        e.next().forEach(secret -> SealedRule.write(tables, secret));
         return Outcome.DONE;
     }
 

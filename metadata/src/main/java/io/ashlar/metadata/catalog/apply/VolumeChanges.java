@@ -7,11 +7,13 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.Outcome.Applied;
 import io.ashlar.metadata.catalog.apply.Outcome.Stale;
+import io.ashlar.metadata.catalog.rules.EncryptionRule;
 import io.ashlar.metadata.catalog.rules.QuotaRule;
 import io.ashlar.metadata.catalog.rules.SettingsRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.EncryptionRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.SettingsRow;
@@ -45,11 +47,22 @@ final class VolumeChanges {
         if (!volume.origin().map(from -> CloneReferences.canClone(tables, from)).orElse(true)) {
             return new Stale("the origin of volume '" + volume.name() + "' was deleted meanwhile");
         }
+        if (EncryptionRule.forbids(tables, volume.policy())) {
+            return new Stale("encryption was turned on meanwhile");
+        }
         tables.put(Schema.REQUESTS, e.request(), volume.id());
         addName(tables, volume.name(), volume);
         add(tables, volume, e.extents(), e.locations());
         CloneReferences.acquire(tables, volume.origin());
         return new Applied(new Answer.Volume(Views.ofNew(tables, volume.id())));
+    }
+
+    static Outcome encryptionConfigured(Tables tables, Event.EncryptionConfigured e) {
+        if (EncryptionRule.row(tables).next().version() != e.row().version()) {
+            return new Stale("the cluster's master keys were changed meanwhile");
+        }
+        tables.put(Schema.ENCRYPTION, EncryptionRow.KEY, e.row());
+        return Outcome.DONE;
     }
 
     static Outcome requestsExpired(Tables tables, Event.RequestsExpired e) {

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.catalog.balance;
 
 import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.MirrorMove.Reason;
 import java.util.ArrayList;
@@ -13,14 +14,17 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
  * Chooses the next moves. It is a pure function of its model, and an instance makes one plan.
  *
  * <p>Every move lowers one score, which is compared in this order: the number of mirrors on
- * draining devices, in the wrong class, and in a shared zone, and then the fills of all devices,
- * the highest first. So no sequence of moves returns to an earlier state.
+ * draining devices, in the wrong class, and in a shared zone, the number of extents without a
+ * mirror beside their owner, and then the fills of all devices, the highest first. Only a nearly
+ * full device gives up such a local mirror, and is then too full to get it back. So no sequence of
+ * moves returns to an earlier state.
  */
 final class BalancePlanner {
 
@@ -53,6 +57,7 @@ final class BalancePlanner {
 
     private final List<DeviceModel> devices;
     private final Function<DeviceModel, List<MirrorModel>> mirrorsOn;
+    private final Predicate<MirrorModel> isLocal;
     private final Limits limits;
     private final Map<DeviceModel, List<MirrorModel>> loaded = new HashMap<>();
     private final Map<Optional<DeviceClass>, Double> means = new HashMap<>();
@@ -65,11 +70,14 @@ final class BalancePlanner {
      *
      * @param mirrorsOn returns the movable mirrors of known size on a device. It is called only for
      *     devices that are too full, and may lower their fill as a source
+     * @param isLocal whether a mirror is on the machine of its volume's owner
      */
     BalancePlanner(
             List<DeviceModel> devices,
             Function<DeviceModel, List<MirrorModel>> mirrorsOn,
+            Predicate<MirrorModel> isLocal,
             Limits limits) {
+        this.isLocal = isLocal;
         this.devices = devices.stream().filter(DeviceModel::accepts).toList();
         this.mirrorsOn = mirrorsOn;
         this.limits = limits;
@@ -103,9 +111,9 @@ final class BalancePlanner {
      *
      * @param misplaced movable mirrors that have a {@linkplain MirrorModel#violation violation}
      */
-    List<PlannedMove> plan(List<MirrorModel> misplaced) {
+    List<PlannedMove> plan(List<MirrorModel> misplaced, List<Locality.Remote> remote) {
         level(Reason.FULL);
-        if (correct(misplaced)) {
+        if (correct(misplaced) && localize(remote)) {
             level(Reason.FILL);
         }
         return plan;
@@ -148,6 +156,43 @@ final class BalancePlanner {
             }
         }
         return done;
+    }
+
+    /**
+     * Moves a mirror of each extent to its owner's server, from the fullest device that can give
+     * one. Returns false if any has moved.
+     */
+    private boolean localize(List<Locality.Remote> remote) {
+        int before = plan.size();
+        for (Locality.Remote extent : remote) {
+            extent.mirrors().stream()
+                    .filter(mirror ->
+                            mayStart(Reason.LOCALITY)
+                                    && !moved.contains(mirror.extent())
+                                    && !busy(mirror.device()))
+                    .sorted(Comparator.comparingDouble(mirror -> -mirror.device().fillAsSource()))
+                    .flatMap(mirror ->
+                            localTarget(mirror, extent.server())
+                                    .map(target -> Map.entry(mirror, target))
+                                    .stream())
+                    .findFirst()
+                    .ifPresent(move -> start(move.getKey(), move.getValue(), Reason.LOCALITY));
+        }
+        return plan.size() == before;
+    }
+
+    /** A local disk that is slower than the mirror's present one would be no gain. */
+    private Optional<DeviceModel> localTarget(MirrorModel mirror, ServerId server) {
+        List<DeviceModel> targets =
+                devices.stream()
+                        .filter(device ->
+                                device.row.server().equals(server)
+                                        && !device.row.slow()
+                                        && !busy(device))
+                        .filter(device ->
+                                device.deviceClass().equals(mirror.device().deviceClass()))
+                        .toList();
+        return MoveRule.bestTarget(mirror, targets, Reason.LOCALITY);
     }
 
     /**
@@ -252,7 +297,10 @@ final class BalancePlanner {
             }
             if (!moved.contains(mirror.extent())
                     && improves(source, target, mirror.bytes(), reason)
-                    && MoveRule.obstacle(mirror, target, reason).isEmpty()) {
+                    && MoveRule.obstacle(mirror, target, reason).isEmpty()
+                    && (reason == Reason.FULL
+                            || target.row.server().equals(source.row.server())
+                            || !isLocal.test(mirror))) {
                 best = Optional.of(mirror);
             }
         }

@@ -90,13 +90,14 @@ public final class BalanceStatus {
                                 read.size() < MAX_SOURCES && read.add(device)
                                         ? model.movableOn(device)
                                         : List.of(),
+                        model::isLocal,
                         new BalancePlanner.Limits(
                                 MAX_PLANNED,
                                 Long.MAX_VALUE,
                                 false,
                                 levels ? BalancePlanner.GOAL : BalancePlanner.TOLERANCE,
                                 Set.of(Reason.values())))
-                .plan(misplaced).stream().map(PlannedMove::view).toList();
+                .plan(misplaced, List.of()).stream().map(PlannedMove::view).toList();
     }
 
     private static List<Problem> stuckDrains(ClusterModel model) {

@@ -74,6 +74,8 @@ public final class Balancer {
     /** The devices that earlier passes read without result, so that the next pass reads others. */
     private final Set<DeviceId> examined = new HashSet<>();
 
+    private final Locality locality = new Locality();
+
     private ExtentId nextExtent = ClusterModel.FIRST_EXTENT;
     private OptionalLong nextPass = OptionalLong.empty();
     private boolean levelling;
@@ -81,6 +83,7 @@ public final class Balancer {
     /** Forgets everything after an election. */
     public void restart() {
         recent.clear();
+        locality.restart();
         cancelledAt.clear();
         nextOn.clear();
         examined.clear();
@@ -102,7 +105,15 @@ public final class Balancer {
         if (limits.moves() <= 0 || limits.reasons().isEmpty()) {
             return List.of();
         }
-        List<PlannedMove> plan = plan(tables, model, limits);
+        List<Locality.Remote> remote =
+                limits.reasons().contains(Reason.LOCALITY)
+                        ? locality.next(tables, model, now).stream()
+                                .map(extent ->
+                                        new Locality.Remote(
+                                                extent.server(), eligible(extent.mirrors())))
+                                .toList()
+                        : List.of();
+        List<PlannedMove> plan = plan(tables, model, limits, remote);
         plan.forEach(move -> recent.put(move.mirror().id(), new Recent(Transfer.of(move), now)));
         levelling =
                 plan.stream().anyMatch(move -> move.reason() == Reason.FILL)
@@ -162,7 +173,10 @@ public final class Balancer {
     }
 
     private List<PlannedMove> plan(
-            TablesView tables, ClusterModel model, BalancePlanner.Limits limits) {
+            TablesView tables,
+            ClusterModel model,
+            BalancePlanner.Limits limits,
+            List<Locality.Remote> remote) {
         List<MirrorModel> misplaced = new ArrayList<>(onDrainingDevices(model));
         List<Map.Entry<ExtentId, ExtentRow>> page =
                 limits.reasons().contains(Reason.ZONE) && model.hasChoiceOfClassOrZone()
@@ -187,8 +201,9 @@ public final class Balancer {
                                     read.add(device.row.id());
                                     return eligible(model.movableOn(device));
                                 },
+                                model::isLocal,
                                 limits)
-                        .plan(misplaced);
+                        .plan(misplaced, remote);
         if (read.size() == MAX_SOURCES_PER_PASS && plan.isEmpty()) {
             examined.addAll(read);
         } else {

@@ -13,6 +13,7 @@ import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.SpaceRule.Work;
 import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
@@ -26,6 +27,7 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -65,10 +67,12 @@ final class ClusterModel {
     private final Map<ServerId, Map<DeviceId, List<LocationRow>>> reported = new HashMap<>();
     private final Map<VolumeId, VolumeRow> volumes = new HashMap<>();
     private boolean repairing;
+    private final Owners owners;
 
     ClusterModel(TablesView tables, LeaderView leader) {
         this.tables = tables;
         this.leader = leader;
+        this.owners = new Owners(tables, leader);
         this.availability = new Availability(tables, leader);
         tables.servers().scan(servers::put);
         Map<DeviceId, DeviceFill> fills = DeviceFill.of(leader);
@@ -141,6 +145,19 @@ final class ClusterModel {
         return Optional.ofNullable(devices.get(id));
     }
 
+    int serverCount() {
+        return servers.size();
+    }
+
+    Owners owners() {
+        return owners;
+    }
+
+    /** Whether a mirror's volume has its owner on the same machine. */
+    boolean isLocal(MirrorModel mirror) {
+        return owners.isAt(volume(extent(mirror.extent()).volume()), mirror.device().row.server());
+    }
+
     /** Returns the moves that are in progress. */
     List<Transfer> running() {
         return running;
@@ -187,7 +204,12 @@ final class ClusterModel {
         if (!tables.cluster().balancerEnabled()) {
             return Set.of(Reason.DRAIN);
         }
-        return pause().isPresent() ? Set.of(Reason.DRAIN, Reason.FULL) : Set.of(Reason.values());
+        if (pause().isPresent()) {
+            return Set.of(Reason.DRAIN, Reason.FULL);
+        }
+        return tables.version().isAtLeast(ClusterVersion.V0_4_0)
+                ? EnumSet.allOf(Reason.class)
+                : EnumSet.complementOf(EnumSet.of(Reason.LOCALITY));
     }
 
     /** Returns why a mirror cannot start to move now, if it cannot. */
@@ -353,9 +375,11 @@ final class ClusterModel {
                 && on.stream().allMatch(device -> policy.allowsClassOf(device.row))) {
             return List.of();
         }
-        return row.mirrors().stream()
-                .flatMap(mirror -> movable(row, mirror).stream())
-                .filter(mirror -> mirror.violation().isPresent())
-                .toList();
+        return movable(row).stream().filter(mirror -> mirror.violation().isPresent()).toList();
+    }
+
+    /** Returns the movable mirrors of an extent. */
+    List<MirrorModel> movable(ExtentRow row) {
+        return row.mirrors().stream().flatMap(mirror -> movable(row, mirror).stream()).toList();
     }
 }

@@ -49,13 +49,19 @@ final class MoveRule {
         if (!target.mayAllocate(mirror.extentBytes())) {
             return Optional.of(Obstacle.OVERCOMMITTED);
         }
-        boolean optional = reason == Reason.CLASS || reason == Reason.ZONE;
         return mirror.neededBytes() > target.spareAsTarget()
-                        || (optional
-                                && target.fillAsTarget() + target.share(mirror.bytes())
-                                        >= NEARLY_FULL)
+                        || target.fillAsTarget() + target.share(mirror.bytes()) >= maxFill(reason)
                 ? Optional.of(Obstacle.SPACE)
                 : Optional.empty();
+    }
+
+    /** Moves that the cluster can do without must not make the balancer relieve their target. */
+    private static double maxFill(Reason reason) {
+        return switch (reason) {
+            case OPERATOR, FULL, DRAIN, FILL -> Double.POSITIVE_INFINITY;
+            case CLASS, ZONE -> NEARLY_FULL;
+            case LOCALITY -> NEARLY_FULL - BalancePlanner.TOLERANCE;
+        };
     }
 
     /**
@@ -65,7 +71,7 @@ final class MoveRule {
     private static boolean mayShareZone(MirrorModel mirror, Reason reason) {
         return switch (reason) {
             case ZONE -> false;
-            case OPERATOR, FULL, FILL -> mirror.sharesZone(mirror.device());
+            case OPERATOR, FULL, FILL, LOCALITY -> mirror.sharesZone(mirror.device());
             case DRAIN, CLASS ->
                     mirror.sharesZone(mirror.device()) || !mirror.policy().strictZones();
         };

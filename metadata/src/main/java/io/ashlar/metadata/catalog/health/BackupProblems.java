@@ -117,7 +117,7 @@ public final class BackupProblems {
     private static Problem unconfirmed(StoreRow store) {
         return ProblemKind.KIT_UNCONFIRMED.of(
                 store.name(),
-                "the recovery kit of store '%s' may be lost with the cluster: copy it elsewhere, then run 'ashlar store confirm %1$s'"
+                "the recovery kit of store '%s' is new or has changed, so your copies are missing or outdated: copy the newest one elsewhere, then run 'ashlar store confirm %1$s'"
                         .formatted(store.name()));
     }
 }

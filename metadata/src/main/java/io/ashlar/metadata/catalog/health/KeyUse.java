@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog.health;
 
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.catalog.rules.EncryptionRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
@@ -35,7 +36,7 @@ record KeyUse(Map<MasterId, Long> volumes) {
                         if (!report.has(master)
                                 && (!report.masterKeys().isEmpty()
                                         || storesMirrors(health.tables, server))) {
-                            problems.add(describe(server, master, count));
+                            problems.add(describe(health.tables, server, master, count));
                         }
                     });
                 });
@@ -47,16 +48,27 @@ record KeyUse(Map<MasterId, Long> volumes) {
                 .anyMatch(device -> Views.holdsMirrors(tables, device.id()));
     }
 
-    private static Problem describe(ServerId server, MasterId master, long volumes) {
+    private static Problem describe(
+            TablesView tables, ServerId server, MasterId master, long volumes) {
         return ProblemKind.KEY_MISSING.of(
                 server.name(),
-                "server '%s' lacks master key '%s' (%s), so it cannot take over %s: add the key to its --master-key file, and reload the server"
+                "server '%s' lacks master key '%s' (%s), so it cannot take over %s: %s"
                         .formatted(
                                 server,
                                 master.name(),
                                 master.print(),
                                 volumes == 1
                                         ? "1 encrypted volume"
-                                        : volumes + " encrypted volumes"));
+                                        : volumes + " encrypted volumes",
+                                remedy(tables, master)));
+    }
+
+    private static String remedy(TablesView tables, MasterId master) {
+        if (EncryptionRule.row(tables).find(master).isPresent()) {
+            return "copy the cluster's sealing.key to its TLS directory, or if that is lost, run ashlar encryption import KIT";
+        }
+        return master.isGenerated()
+                ? "run ashlar encryption import KIT with the recovery kit"
+                : "add the key to its --master-key file, and reload the server";
     }
 }

@@ -19,8 +19,9 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /**
- * Finds the volumes that need a backup and have no recent one, and those that have an owner. The
- * leader reads a page of the volumes each second, so that a status reads none. Not thread-safe.
+ * Finds the volumes that need a backup and have no recent one, those that have an owner, and those
+ * without a key. The leader reads a page of the volumes each second, so that a status reads none.
+ * Not thread-safe.
  */
 public final class VolumeScan {
     public static final int PAGE = 256;
@@ -40,6 +41,7 @@ public final class VolumeScan {
         private final List<VolumeRow> oldest = new ArrayList<>();
         private final List<VolumeId> owned = new ArrayList<>();
         private int count;
+        private int unencrypted;
 
         private VolumeId next = new VolumeId(1);
 
@@ -58,6 +60,9 @@ public final class VolumeScan {
                 if (!volume.publications().owned().isEmpty()) {
                     owned.add(volume.id());
                 }
+                if (volume.live() && volume.policy().key().isEmpty()) {
+                    unencrypted++;
+                }
                 next = new VolumeId(volume.id().value() + 1);
             }
 
@@ -65,7 +70,7 @@ public final class VolumeScan {
         }
 
         LeaderView.Scanned result(String quantifier) {
-            return new LeaderView.Scanned(problem(quantifier), List.copyOf(owned));
+            return new LeaderView.Scanned(problem(quantifier), List.copyOf(owned), unencrypted);
         }
 
         private Optional<Problem> problem(String quantifier) {

@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.plan;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Plan.Proposed;
+import io.ashlar.metadata.catalog.rules.EncryptionRule;
 import io.ashlar.metadata.catalog.rules.FlattenRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -12,6 +13,7 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
@@ -61,9 +63,17 @@ final class ClonePlans {
                             .formatted(c.volume(), c.snapshot(), MAX_GENERATIONS));
         }
         Origin origin = new Origin(parent.id(), snapshot.id(), generation);
+        // Encrypted blocks are inherited as they are, so the clone needs their key.
+        VolumePolicy inherited = c.policy().withKey(parent.policy().key());
+        VolumePolicy policy =
+                inherited.key().isPresent()
+                        ? inherited
+                        : EncryptionRule.withKey(tables, leader, c.request(), inherited);
         VolumeSettings settings =
                 SettingsRule.of(tables, parent)
                         .only(VolumeSetting::isInheritedByCopies)
+                        .only(setting ->
+                                setting != VolumeSetting.COMPRESSION || policy.key().isEmpty())
                         .with(given);
         Map<String, String> labels = new TreeMap<>(settings.only(settings::isSet).toLabels());
         labels.putAll(c.labels());
@@ -71,7 +81,7 @@ final class ClonePlans {
         if (!missing.isEmpty()) {
             labels.put(MissingData.LABEL, missing);
         }
-        // Inherited blocks are encrypted with the parent's key, and copied without re-encryption.
+
         Plan creation =
                 VolumePlans.create(
                         tables,
@@ -81,7 +91,7 @@ final class ClonePlans {
                                 c.name(),
                                 size,
                                 parent.extentBytes(),
-                                c.policy().withKey(parent.policy().key()),
+                                policy,
                                 parent.blockBytes(),
                                 labels,
                                 Map.of()),

@@ -69,6 +69,7 @@ record CommandScope(Role role, List<String> names, String text) {
             // The result of a job that has verified a backup. The row covers all tenants.
             case Command.ChangeVerification _ -> admin("");
             case Command.RemoveSource _ -> volumes(List.of(), "");
+            case Command.RecordAction c -> volumes(List.of(c.subject()), "");
             case Command.CloneSnapshot c ->
                     volumes(List.of(c.name(), c.volume()), "a clone was created");
             case Command.GrowVolume c -> volume(tables, c.volume(), "%s grew");
@@ -212,19 +213,19 @@ record CommandScope(Role role, List<String> names, String text) {
             case Command.RemoveSelector c -> admin("selector " + c.id() + " was removed");
             case Command.ApplySelectors() -> admin("");
             case Command.ProtectJob _ -> admin("");
-            case Command.DrainServer c -> admin(c.server() + drain(c.draining()));
+            case Command.DrainServer c -> operator(c.server() + drain(c.draining()));
             case Command.DrainDevice c ->
-                    admin(device(tables, c.server(), c.device()) + drain(c.draining()));
+                    operator(device(tables, c.server(), c.device()) + drain(c.draining()));
             case Command.RemoveServer c -> admin(c.server() + " was removed");
             case Command.RemoveDevice c ->
                     admin(device(tables, c.server(), c.device()) + " was removed");
             case Command.SetDeviceClass c ->
-                    admin(
+                    operator(
                             device(tables, c.server(), c.device())
                                     + " got the class "
                                     + c.deviceClass().name());
-            case Command.EnterMaintenance c -> admin(c.server() + " is in maintenance mode");
-            case Command.ExitMaintenance c -> admin(c.server() + " left maintenance mode");
+            case Command.EnterMaintenance c -> operator(c.server() + " is in maintenance mode");
+            case Command.ExitMaintenance c -> operator(c.server() + " left maintenance mode");
             case Command.FinalizeUpgrade _ -> admin("the upgrade was finalized");
             case Command.Configure _, Command.SwitchBalancer _ ->
                     admin("the cluster's settings were changed");
@@ -337,6 +338,10 @@ record CommandScope(Role role, List<String> names, String text) {
 
     private static CommandScope remote(String name) {
         return new CommandScope(Role.REPLICATION, List.of(RemoteRow.tokenPrefix(name)), "");
+    }
+
+    private static CommandScope operator(String text) {
+        return new CommandScope(Role.OPERATOR, List.of(), text);
     }
 
     private static CommandScope admin(String text) {

@@ -28,7 +28,6 @@ import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -139,7 +138,7 @@ final class DelegationPlans {
             throw new Refusal(
                     ErrorCode.DENIED,
                     "token '%s' has the role %s, and this request needs the role %s"
-                            .formatted(token.name(), word(token.role()), word(needed)));
+                            .formatted(token.name(), token.role().word(), needed.word()));
         }
     }
 
@@ -149,12 +148,8 @@ final class DelegationPlans {
             throw new Refusal(
                     ErrorCode.DENIED,
                     "token '%s' has the role %s, and only an administrator may %s"
-                            .formatted(token.name(), word(token.role()), what.get()));
+                            .formatted(token.name(), token.role().word(), what.get()));
         }
-    }
-
-    private static String word(Role role) {
-        return role.name().toLowerCase(Locale.ROOT);
     }
 
     private void checkAttempt(OperationAttempt attempt) {

@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Plan.Answered;
 import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.DrillRule;
+import io.ashlar.metadata.catalog.rules.EncryptionRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -93,9 +94,13 @@ final class DrillPlans {
         leader.requireReports(tables);
         Counters next = tables.cluster().next();
         VolumePolicy policy =
-                new VolumePolicy(1, 1)
-                        .withKey(source.policy().key())
-                        .withDeviceClass(source.policy().deviceClass());
+                EncryptionRule.withKey(
+                        tables,
+                        leader,
+                        c.request(),
+                        new VolumePolicy(1, 1)
+                                .withKey(source.policy().key())
+                                .withDeviceClass(source.policy().deviceClass()));
         VolumeRow volume =
                 new VolumeRow(
                                 new VolumeId(next.nextVolume()),
@@ -107,7 +112,7 @@ final class DrillPlans {
                                 Lease.NEVER)
                         .withBlockBytes(source.blockBytes())
                         .withLabels(
-                                SettingsRule.compresses(source)
+                                SettingsRule.compresses(source) && policy.key().isEmpty()
                                         ? Map.of(
                                                 VolumeCompression.LABEL,
                                                 VolumeCompression.ZSTD.toString())

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.config.CertificateExpiry;
+import io.ashlar.common.config.KeyState;
 import io.ashlar.common.config.Machine;
 import io.ashlar.common.config.MachineList;
 import io.ashlar.common.error.ErrorCode;
@@ -10,17 +11,21 @@ import io.ashlar.metadata.catalog.rules.CertificateRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.MachineRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.SealedRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.CertificateRow;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.JoinTokenRow;
+import io.ashlar.metadata.model.SealedSecret;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TableView;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Validates the changes of machines and join tokens, and the daemons' reports of certificates. */
 final class MachinePlans {
@@ -229,6 +234,69 @@ final class MachinePlans {
                 list.replacing(c.name(), List.of()),
                 Optional.empty(),
                 "%s %s was removed".formatted(machine.role(), c.name()));
+    }
+
+    static Plan replaceKeys(TablesView tables, Command.ReplaceKeys c) {
+        MachineList list = list(tables);
+        List<KeyState> states =
+                c.changes().stream()
+                        .map(change -> valid(() -> after(list, c.step(), change)))
+                        .toList();
+        if (list.keys().containsAll(states)) {
+            return Plan.DONE;
+        }
+        String step =
+                switch (c.step()) {
+                    case ANNOUNCE -> "new keys were announced";
+                    case SWITCH -> "the new keys are in use";
+                    case RETIRE -> "the replaced keys were retired";
+                };
+        return change(
+                tables,
+                list.withKeys(states),
+                Optional.empty(),
+                step
+                        + ": "
+                        + states.stream().map(KeyState::name).collect(Collectors.joining(", ")));
+    }
+
+    private static KeyState after(MachineList list, KeyState.Step step, KeyState.Change change) {
+        String name = change.name();
+        Optional<Machine> owner =
+                list.machines().stream()
+                        .filter(one -> KeyState.nameOf(one).equals(name))
+                        .findFirst();
+        if (owner.isEmpty() && !KeyState.SHARED.contains(name)) {
+            throw Refusal.notFound("the cluster has no key '%s'".formatted(name));
+        }
+        if (list.withFingerprint(change.to())
+                .filter(one -> !owner.equals(Optional.of(one)))
+                .isPresent()) {
+            throw Refusal.alreadyExists("another machine has the new key");
+        }
+        return list.key(name)
+                .orElseGet(() -> KeyState.of(name, owner.map(Machine::key).orElse(change.from())))
+                .after(step, change.to())
+                .orElseThrow(() ->
+                        Refusal.conflict(
+                                "another command is replacing the key '%s'".formatted(name)));
+    }
+
+    static Plan reseal(TablesView tables, Command.Reseal c) {
+        Function<List<SealedSecret>, List<String>> shape =
+                all -> all.stream().map(one -> one.subject() + " " + one.texts().size()).toList();
+        if (!shape.apply(c.expected()).equals(shape.apply(c.next()))
+                || c.next().stream()
+                        .anyMatch(one -> one.texts().isEmpty() || one.texts().contains(""))) {
+            throw Refusal.invalid("each sealed value needs one replacement");
+        }
+        if (SealedRule.areStored(tables, c.next())) {
+            return Plan.DONE;
+        }
+        if (!SealedRule.areStored(tables, c.expected())) {
+            throw Refusal.conflict("a secret has changed meanwhile");
+        }
+        return new Plan.Proposed(new Event.SecretsResealed(c.expected(), c.next()));
     }
 
     private static Plan change(

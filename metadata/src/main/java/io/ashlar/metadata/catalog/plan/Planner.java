@@ -11,6 +11,7 @@ import io.ashlar.metadata.catalog.rules.VersionRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ClusterVersion;
+import io.ashlar.metadata.model.RequestResult;
 import io.ashlar.metadata.model.VolumeVersion;
 import io.ashlar.metadata.table.TablesView;
 
@@ -104,6 +105,7 @@ public final class Planner {
             case Command.AbandonSource c -> SourcePlans.abandon(tables, c);
             case Command.RemoveSource c -> SourcePlans.remove(tables, c);
             case Command.ConfigureDeletion c -> DeletionPlans.configure(tables, c);
+            case Command.ConfigureEncryption c -> EncryptionPlans.configure(tables, leader, c);
             case Command.RegisterServer c -> ServerPlans.register(tables, leader, c);
             case Command.AdvertiseNvme c -> ServerPlans.advertiseNvme(tables, c);
             case Command.SetDeviceSlow c -> ServerPlans.slow(tables, c);
@@ -162,6 +164,11 @@ public final class Planner {
                             tables, leader, c, inner -> checked(tables, leader, inner));
             case Command.RecordRequest _, Command.StartOperation _ ->
                     throw Refusal.invalid("this command needs an API token");
+            case Command.RecordAction _, Command.RecordAudit _ ->
+                    // The log entry gets the records, and this event changes nothing.
+                    tables.version() == ClusterVersion.V0_3_0
+                            ? Plan.DONE
+                            : new Proposed(new Event.RequestRecorded(RequestResult.DONE));
             case Command.CancelOperation c -> OperationPlans.cancel(tables, leader, c);
             case Command.UpdateOperation c -> OperationPlans.update(tables, leader, c);
             case Command.StartRewrite c -> RewritePlans.start(tables, leader, c);
@@ -176,6 +183,8 @@ public final class Planner {
             case Command.EnrolMachine c -> MachinePlans.enrol(tables, leader.clockMillis(), c);
             case Command.SetHostVolumes c -> MachinePlans.setVolumes(tables, c);
             case Command.RemoveMachine c -> MachinePlans.remove(tables, c);
+            case Command.ReplaceKeys c -> MachinePlans.replaceKeys(tables, c);
+            case Command.Reseal c -> MachinePlans.reseal(tables, c);
             case Command.ExpireRequests c -> new Proposed(new Event.RequestsExpired(c.requests()));
             case Command.ReportCertificates c -> MachinePlans.reportCertificates(tables, leader, c);
             case Command.SwitchBalancer c -> MirrorPlans.switchBalancer(tables, c);

@@ -6,6 +6,7 @@ import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.StoreRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.StoreReference;
 import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.metadata.model.VerificationRow;
@@ -20,7 +21,10 @@ final class StorePlans {
     private StorePlans() {}
 
     static Plan set(TablesView tables, Command.SetStore c) {
-        StoreRow row = c.row();
+        StoreRow row =
+                tables.version().isAtLeast(ClusterVersion.V0_4_0)
+                        ? c.row()
+                        : c.row().withSetMillis(0, 0);
         VolumePlans.checkName("store", row.name());
         JobPlans.checkText("the store's location", row.location());
         if (row.sealed().isEmpty()) {

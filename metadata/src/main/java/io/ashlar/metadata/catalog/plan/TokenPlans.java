@@ -90,12 +90,12 @@ final class TokenPlans {
                 || storage.snapshotBytes() < 0) {
             throw Refusal.invalid("a quota cannot be negative");
         }
-        if (c.role() == Role.ADMIN
+        if (c.role().includes(Role.OPERATOR)
                 && !(c.prefix().isEmpty()
                         && c.quota().equals(Quota.NONE)
                         && storage.equals(StorageQuota.NONE))) {
             throw Refusal.invalid(
-                    "an admin token cannot have a prefix or a quota: use the role volumes");
+                    "an admin or operator token cannot have a prefix or a quota: use the role volumes");
         }
         if (c.lifetime().compareTo(MAX_LIFETIME) > 0 || !c.lifetime().isPositive()) {
             throw Refusal.invalid(

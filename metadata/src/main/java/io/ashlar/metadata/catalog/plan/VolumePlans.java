@@ -9,9 +9,11 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ObjectNames;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.common.value.Copy;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Plan.Answered;
 import io.ashlar.metadata.catalog.plan.Plan.Proposed;
+import io.ashlar.metadata.catalog.rules.EncryptionRule;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -56,8 +58,22 @@ final class VolumePlans {
     static Plan create(TablesView tables, LeaderView leader, Command.CreateVolume c) {
         Plan creation =
                 repeated(tables, c.request(), c.name())
-                        .orElseGet(() -> create(tables, leader, c, Optional.empty()));
+                        .orElseGet(() ->
+                                create(
+                                        tables,
+                                        leader,
+                                        withKey(tables, leader, c),
+                                        Optional.empty()));
         return SettingsPlans.addTo(creation, SettingsPlans.parse(c.settings()));
+    }
+
+    private static Command.CreateVolume withKey(
+            TablesView tables, LeaderView leader, Command.CreateVolume c) {
+        return Copy.of(Command.CreateVolume.class, c)
+                .with(
+                        Command.CreateVolume::policy,
+                        EncryptionRule.withKey(tables, leader, c.request(), c.policy()))
+                .build();
     }
 
     /** Returns the answer to a repeated request, or empty if the request is new. */
@@ -184,6 +200,13 @@ final class VolumePlans {
                         .withOrigin(origin)
                         .withBlockBytes(c.blockBytes())
                         .withLabels(SettingsRule.storedLabels(Map.of(), c.labels()));
+        // A clone must not keep its data in the blocks of a parent that is not encrypted.
+        if (c.policy().key().isPresent()
+                && origin.filter(from ->
+                                tables.volumes().require(from.volume()).policy().key().isEmpty())
+                        .isPresent()) {
+            row = row.asFlattening();
+        }
         NewExtents placed = NewExtents.from(0, row, next, Placement.over(tables, leader));
         return new Event.VolumeCreated(
                 c.request(), next, row, placed.extents(), placed.locations());

@@ -63,9 +63,12 @@ public final class HostKeyRule {
         for (HostKeyRow row : tables.table(Schema.HOST_KEYS).rows()) {
             MachineNqn.name(row.host())
                     .ifPresent(name -> {
-                        Optional<String> key = next.named(name).map(Machine::key);
-                        if (key.isEmpty()
-                                || !before.orElse(next).named(name).map(Machine::key).equals(key)) {
+                        // A machine that replaces its key pair keeps its NVMe key.
+                        if (before.orElse(next)
+                                .named(name)
+                                .flatMap(machine -> next.withFingerprint(machine.key()))
+                                .filter(machine -> machine.name().equals(name))
+                                .isEmpty()) {
                             set(tables, row.host(), Optional.empty());
                         }
                     });

@@ -66,9 +66,10 @@ public record LeaderView(
      *
      * @param unprotected the volumes without a recent backup
      * @param owned the volumes that have an owner
+     * @param unencrypted the number of volumes without a key, except the deleted ones
      */
-    public record Scanned(Optional<Problem> unprotected, List<VolumeId> owned) {
-        public static final Scanned NONE = new Scanned(Optional.empty(), List.of());
+    public record Scanned(Optional<Problem> unprotected, List<VolumeId> owned, int unencrypted) {
+        public static final Scanned NONE = new Scanned(Optional.empty(), List.of(), 0);
     }
 
     /** The view of a newly elected leader. */

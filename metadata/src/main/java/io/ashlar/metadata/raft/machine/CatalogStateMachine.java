@@ -12,8 +12,8 @@ import io.ashlar.metadata.catalog.GroupState;
 import io.ashlar.metadata.catalog.Reader;
 import io.ashlar.metadata.catalog.apply.Indexes;
 import io.ashlar.metadata.catalog.apply.Outcome;
+import io.ashlar.metadata.catalog.audit.AuditedPlan;
 import io.ashlar.metadata.catalog.plan.Plan;
-import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.codec.Ask;
 import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.codec.MarkCodec;
@@ -22,6 +22,8 @@ import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.codec.ReplyCodec;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.model.AuditEntry;
+import io.ashlar.metadata.model.Caller;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.raft.storage.CheckpointStorage;
 import io.ashlar.metadata.raft.storage.Disk;
@@ -35,6 +37,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -238,7 +241,8 @@ public final class CatalogStateMachine extends BaseStateMachine {
 
     private Optional<PlannedEntry> plan(RaftClientRequest request) {
         try {
-            if (sender(request.getMessage()).isTooOld()) {
+            Sender sender = sender(request.getMessage());
+            if (sender.isTooOld()) {
                 return Optional.empty(); // its next read is refused
             }
             List<Command> commands =
@@ -250,6 +254,7 @@ public final class CatalogStateMachine extends BaseStateMachine {
                                     view,
                                     group,
                                     proposals,
+                                    sender.caller(),
                                     commands,
                                     System.currentTimeMillis(),
                                     System.nanoTime())));
@@ -347,15 +352,24 @@ public final class CatalogStateMachine extends BaseStateMachine {
                         "this client runs a release before %s, which cannot work with the cluster: upgrade it to %s"
                                 .formatted(ClusterVersion.MINIMUM, ClusterVersion.LATEST));
             }
+            Caller caller = sender.caller();
             UnaryOperator<Reply> form = formFor(sender);
+
             if (asks.size() > 1 && leads) {
-                byte[] replies =
-                        BatchCodec.ofAnswers(
-                                asks, form.compose(this::replyOrFailure), ANSWER_BYTES);
+                Function<Ask, Reply> checked =
+                        each ->
+                                orFailure(() -> {
+                                    checkRights(caller, each);
+                                    return reply(caller, each);
+                                });
+                byte[] all = BatchCodec.ofAnswers(asks, form.compose(checked), ANSWER_BYTES);
                 return CompletableFuture.completedFuture(
-                        Message.valueOf(UnsafeByteOperations.unsafeWrap(replies)));
+                        Message.valueOf(UnsafeByteOperations.unsafeWrap(all)));
             }
             Ask ask = asks.getFirst();
+            if (leads) {
+                checkRights(caller, ask);
+            }
             if (ask instanceof Ask.Of(Query.AwaitSnapshots query) && leads) {
                 return longPolls
                         .await(query)
@@ -366,25 +380,40 @@ public final class CatalogStateMachine extends BaseStateMachine {
             }
             if (ask instanceof Ask.Of(Query query) && ListQueries.accepts(query) && leads) {
                 return lists.submit(() ->
-                        message(leadership.leads() ? replyOrFailure(ask) : new Reply.Elsewhere()));
+                        message(
+                                leadership.leads()
+                                        ? orFailure(() -> reply(caller, ask))
+                                        : new Reply.Elsewhere()));
             }
             boolean answers = leads || ask instanceof Ask.Of(Query.ShowVersions _);
-            reply = answers ? form.apply(reply(ask)) : new Reply.Elsewhere();
+            reply = answers ? form.apply(reply(caller, ask)) : new Reply.Elsewhere();
         } catch (StorageException e) {
             reply = rejection(e);
         }
         return CompletableFuture.completedFuture(message(reply));
     }
 
-    private Reply replyOrFailure(Ask ask) {
+    /** A command is checked when it is planned. */
+    private void checkRights(Caller caller, Ask ask) {
+        Optional<AuditEntry> denial =
+                ask instanceof Ask.Of(Query query)
+                        ? AuditedPlan.denial(caller, query)
+                        : Optional.empty();
+        if (denial.isPresent()) {
+            leadership.refused(denial.get());
+            throw new StorageException(ErrorCode.DENIED, denial.get().detail());
+        }
+    }
+
+    private static Reply orFailure(Supplier<Reply> reply) {
         try {
-            return reply(ask);
+            return reply.get();
         } catch (StorageException e) {
             return rejection(e);
         }
     }
 
-    private Reply reply(Ask ask) {
+    private Reply reply(Caller caller, Ask ask) {
         return switch (ask) {
             case Ask.Locate() -> new Reply.Answered(new Answer.Done());
             case Ask.Of(Query.Heartbeat h)
@@ -394,8 +423,13 @@ public final class CatalogStateMachine extends BaseStateMachine {
                     new Reply.Answered(leadership.heard(query).orElseGet(() -> read(query)));
             case Ask.Decide(Command command) -> {
                 GroupState group = leadership.group(getLastAppliedTermIndex().getIndex());
-                yield switch (tables.read(view -> Planner.plan(view, group.view(), command))) {
-                    case Plan.Answered(Answer answer) -> new Reply.Answered(answer);
+                AuditedPlan planned =
+                        tables.read(view -> AuditedPlan.of(view, group.view(), caller, command));
+                yield switch (planned.plan()) {
+                    case Plan.Answered(Answer answer) -> {
+                        planned.entries().forEach(leadership::refused);
+                        yield new Reply.Answered(answer);
+                    }
                     case Plan.Proposed _ -> new Reply.Stale();
                 };
             }

@@ -3,6 +3,7 @@ package io.ashlar.metadata.raft.machine;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.GroupState;
+import io.ashlar.metadata.model.AuditEntry;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
 import java.util.Set;
@@ -37,6 +38,9 @@ public interface Leadership {
      * the answer to a heartbeat. Returns any other answer unchanged.
      */
     Answer complete(TablesView tables, Query query, Answer answer);
+
+    /** Notes a refusal, which the audit log gets within about a second. */
+    void refused(AuditEntry entry);
 
     /** Returns the peers that do not answer this leader, as {@code id@host:port}. */
     Set<String> peersDown();

@@ -66,6 +66,7 @@ final class ListQueries implements AutoCloseable {
                 || query instanceof Query.ShowVolumeUsage
                 || query instanceof Query.ListMirrors
                 || query instanceof Query.ReadNews
+                || query instanceof Query.ReadAudit
                 || query instanceof Query.ReadOlderNewsPage
                 || query instanceof Query.FindSnapshots
                 || query instanceof Query.ShowContents

@@ -2,11 +2,12 @@ package io.ashlar.metadata.raft.machine;
 
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.GroupState;
+import io.ashlar.metadata.catalog.audit.AuditedPlan;
 import io.ashlar.metadata.catalog.plan.Plan;
-import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.model.Caller;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -43,6 +44,7 @@ record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<St
             TablesView tables,
             GroupState group,
             Proposals proposals,
+            Caller caller,
             List<Command> commands,
             long millis,
             long nanos) {
@@ -50,14 +52,17 @@ record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<St
         List<Optional<Proposals.Proposal>> plans = new ArrayList<>();
         List<Stamped> events = new ArrayList<>();
         for (int i = 0; i < commands.size() && budget > 0; i++) {
-            switch (Planner.plan(
-                    tables,
-                    group.view().withInFlight(proposals.inFlightUsage()),
-                    commands.get(i))) {
+            AuditedPlan planned =
+                    AuditedPlan.of(
+                            tables,
+                            group.view().withInFlight(proposals.inFlightUsage()),
+                            caller,
+                            commands.get(i));
+            switch (planned.plan()) {
                 case Plan.Proposed(Event event) -> {
                     Proposals.Proposal proposal = proposals.begin(event, nanos);
                     plans.add(Optional.of(proposal));
-                    events.add(new Stamped(event, millis, proposal.late()));
+                    events.add(new Stamped(event, millis, proposal.late(), planned.entries()));
                     budget -= weight(tables, event.unwrapped());
                 }
                 case Plan.Answered _ -> plans.add(Optional.empty());

@@ -35,7 +35,9 @@ public final class HeartbeatService {
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
                 (builder, _) -> {
-                    builder.addService(service).intercept(new AbandonedRequests());
+                    builder.addService(service)
+                            .intercept(new CallerOrigins())
+                            .intercept(new AbandonedRequests());
                     tls.filter(files -> files.machines().isPresent())
                             .map(RevokedCallers::new)
                             .ifPresent(builder::intercept);

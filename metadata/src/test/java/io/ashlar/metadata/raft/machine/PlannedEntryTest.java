@@ -12,6 +12,7 @@ import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.catalog.GroupState;
 import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.codec.Reply;
+import io.ashlar.metadata.model.Caller;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.table.Tables;
 import java.util.List;
@@ -23,7 +24,8 @@ class PlannedEntryTest {
 
     private PlannedEntry plan(Command... commands) {
         GroupState group = Cluster.NEW_LEADER;
-        return PlannedEntry.of(tables, group, new Proposals(), List.of(commands), 1, 0);
+        return PlannedEntry.of(
+                tables, group, new Proposals(), Caller.LEADER, List.of(commands), 1, 0);
     }
 
     private static Command create(String name) {

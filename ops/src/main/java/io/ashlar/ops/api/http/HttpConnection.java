@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -127,7 +128,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void handle(RequestReader complete) {
-        Request request = complete.request();
+        Request request =
+                complete.request(
+                        channel.remoteAddress() instanceof InetSocketAddress remote
+                                ? remote.getAddress().getHostAddress()
+                                : "");
         reader = Optional.empty();
         state = State.HANDLING;
         cancelTimer();

@@ -13,13 +13,15 @@ import java.util.Optional;
  * @param query the decoded query parameters, sorted by name
  * @param headers the headers by their lower-case names; repeated ones are joined with commas
  * @param body the body, which the receiver must not modify
+ * @param source the IP address of the client
  */
 public record Request(
         String method,
         String path,
         Map<String, List<String>> query,
         Map<String, String> headers,
-        ByteBuffer body) {
+        ByteBuffer body,
+        String source) {
 
     /** Returns the header with this name, in any letter case. */
     public Optional<String> header(String name) {

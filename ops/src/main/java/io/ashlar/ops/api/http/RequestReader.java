@@ -71,7 +71,7 @@ final class RequestReader {
         return HttpUtil.isKeepAlive(head) && head.protocolVersion().isKeepAliveDefault();
     }
 
-    Request request() {
+    Request request(String source) {
         Map<String, String> headers = new HashMap<>();
         for (Map.Entry<String, String> header : head.headers()) {
             headers.merge(
@@ -88,7 +88,8 @@ final class RequestReader {
                     target.rawPath(),
                     new TreeMap<>(target.parameters()),
                     headers,
-                    ByteBuffer.wrap(body.toByteArray()));
+                    ByteBuffer.wrap(body.toByteArray()),
+                    source);
         } catch (IllegalArgumentException _) {
             throw new HttpRefusal(
                     400, ErrorCode.INVALID, "the query has malformed percent-encoding");

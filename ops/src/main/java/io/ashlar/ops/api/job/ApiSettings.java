@@ -3,6 +3,7 @@ package io.ashlar.ops.api.job;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.volume.VolumeCreation;
 import java.nio.file.Path;
@@ -26,13 +27,17 @@ public record ApiSettings(
     }
 
     /** Generates the key of a new volume, if it is to be encrypted. */
-    public Optional<WrappedKey> newKey(boolean encrypted) {
-        if (encrypted && masterKey.isEmpty()) {
-            throw new StorageException(
-                    ErrorCode.LOCKED,
-                    "this API instance cannot create encrypted volumes: start it with --master-key FILE");
+    public Optional<WrappedKey> newKey(MetadataClient cluster, boolean encrypted) {
+        if (!encrypted) {
+            return Optional.empty();
         }
-        return VolumeCreation.newKey(masterKey.filter(_ -> encrypted));
+        return Optional.of(
+                VolumeCreation.newKey(masterKey)
+                        .or(() -> VolumeCreation.clusterKey(cluster, true))
+                        .orElseThrow(() ->
+                                new StorageException(
+                                        ErrorCode.LOCKED,
+                                        "this API instance cannot create encrypted volumes: run 'ashlar settings --encryption on', or start it with --master-key FILE")));
     }
 
     /** Looks up the stores that a request may use. */

@@ -135,7 +135,9 @@ record RelayRoutes(ApiSettings settings, Supplier<RelayMessages.Peers> peers) {
                                     encrypted ? EventVisibility.HIDDEN : "",
                                     "",
                                     "",
-                                    false));
+                                    false,
+                                    0,
+                                    0));
                 });
         return new Answer.NamedStores(
                 rows,

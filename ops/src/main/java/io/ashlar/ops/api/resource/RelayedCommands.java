@@ -17,11 +17,14 @@ import io.ashlar.ops.api.route.Policy;
 import io.ashlar.ops.api.route.TokenClient;
 import io.ashlar.ops.backup.api.ScheduleRoutes;
 import io.ashlar.ops.cluster.Precondition;
+import io.ashlar.ops.volume.ClientReconnect;
 import io.ashlar.ops.volume.VolumeDeletion;
+import io.ashlar.ops.volume.VolumeHandover;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,13 +87,19 @@ record RelayedCommands(Call call, TokenClient group, ApiSettings settings) {
                 Access.CHANGE_CLUSTER.check(call.token());
                 yield new Command.SetSelector(c.labels(), c.settings().withBackup(this::task));
             }
-            case Command.RemoveSelector _,
-                    Command.ApplySelectors _,
-                    Command.DrainServer _,
+            case Command.DrainServer _,
                     Command.DrainDevice _,
-                    Command.FinalizeUpgrade _,
                     Command.EnterMaintenance _,
                     Command.ExitMaintenance _ -> {
+                Access.OPERATE.check(call.token());
+                yield command;
+            }
+            case Command.RecordAction c
+                    when Set.of(VolumeHandover.ACTION, ClientReconnect.ACTION)
+                            .contains(c.action()) ->
+                    new Command.RecordAction(
+                            c.action(), call.volume(c.subject()), "", Optional.empty());
+            case Command.RemoveSelector _, Command.ApplySelectors _, Command.FinalizeUpgrade _ -> {
                 Access.CHANGE_CLUSTER.check(call.token());
                 yield command;
             }

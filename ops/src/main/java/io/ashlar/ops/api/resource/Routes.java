@@ -10,6 +10,7 @@ import io.ashlar.ops.backup.api.RewriteRoutes;
 import io.ashlar.ops.backup.api.ScheduleRoutes;
 import io.ashlar.ops.backup.api.SelectorRoutes;
 import io.ashlar.ops.backup.api.SourceRoutes;
+import io.ashlar.ops.health.api.AuditRoutes;
 import io.ashlar.ops.health.api.EventRoutes;
 import io.ashlar.ops.host.api.HostKeyRoutes;
 import io.ashlar.ops.machine.api.ClusterRoutes;
@@ -56,6 +57,7 @@ public final class Routes {
         routes.put("remotes", new RemoteRoutes().routes());
         routes.put("servers", new ServerRoutes(jobs, peers).routes());
         routes.put("events", EventRoutes.routes());
+        routes.put("audit", AuditRoutes.routes());
         routes.put("jobs", JobRoutes.routes());
         return routes;
     }

@@ -11,9 +11,10 @@ import io.ashlar.metadata.model.TokenRow;
  * under it.
  */
 public enum Access {
-    READ("the role viewer, volumes or admin"),
+    READ("the role viewer or a higher one"),
     READ_CLUSTER("a token without a prefix"),
-    CHANGE_VOLUMES("the role volumes or admin"),
+    CHANGE_VOLUMES("the role volumes, operator or admin"),
+    OPERATE("the role operator or admin"),
     CHANGE_CLUSTER("the role admin"),
     REPLICATE("the role replication");
 
@@ -37,6 +38,7 @@ public enum Access {
                     case REPLICATE -> token.role().includes(Role.REPLICATION);
                     case READ_CLUSTER -> token.prefix().isEmpty();
                     case CHANGE_VOLUMES -> token.role().includes(Role.VOLUMES);
+                    case OPERATE -> token.role().includes(Role.OPERATOR);
                     case CHANGE_CLUSTER -> token.role().includes(Role.ADMIN);
                 };
         if (!allowed) {
@@ -66,6 +68,7 @@ public enum Access {
         return switch (query) {
             case Query.ShowVersions _,
                     Query.ShowDeletion _,
+                    Query.ShowEncryption _,
                     Query.ShowStatus _,
                     Query.ListServers _,
                     Query.ShowUsage _,
@@ -98,6 +101,7 @@ public enum Access {
                     Query.ListSelectors _ ->
                     READ;
             case Query.CountOutages _,
+                    Query.ReadAudit _,
                     Query.ShowBalance _,
                     Query.ShowMaintenance _,
                     Query.ShowServerPaths _,

@@ -1,6 +1,7 @@
 package io.ashlar.ops.api.route;
 
 import io.ashlar.common.value.Copy;
+import io.ashlar.metadata.model.Caller;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.TokenRow;
 import java.util.Optional;
@@ -22,7 +23,16 @@ public final class EventVisibility {
         if (!row.volume().startsWith(token.prefix())) {
             return Optional.empty();
         }
-        return byKind(withText(row, row.textWithoutSpaceUsers()), token);
+        // A tenant does not learn the names of the operator's users and machines.
+        String actor =
+                row.actor().isEmpty() || row.actor().startsWith(Caller.TOKEN)
+                        ? row.actor()
+                        : HIDDEN;
+        return byKind(
+                withText(
+                        Copy.of(NewsRow.class, row).with(NewsRow::actor, actor).build(),
+                        row.textWithoutSpaceUsers()),
+                token);
     }
 
     private static Optional<NewsRow> byKind(NewsRow row, TokenRow token) {

@@ -58,7 +58,8 @@ final class TenantQueries {
     /** Answers a query that the token's role allows. One without a rule here is refused. */
     Answer answer(Query query) {
         return switch (query) {
-            case Query.ShowVersions _, Query.ShowDeletion _ -> group.ask(query);
+            case Query.ShowVersions _, Query.ShowDeletion _, Query.ShowEncryption _ ->
+                    group.ask(query);
             case Query.ListStores _, Query.ReadStore _ -> group.ask(query); // tenants share them
             case Query.ListProtectedStores q -> named(q.volume(), q);
             case Query.ListHostKeys q -> hostKeys(q);

@@ -71,6 +71,7 @@ public final class TokenClient implements ClusterAccess {
     private final MetadataClient group;
     private final Optional<TlsFiles> tls;
     private final TokenRow token;
+    private final String source;
     private final Optional<RequestKey> key;
     private final Optional<Attempt> attempt;
     private final boolean filtered;
@@ -80,21 +81,27 @@ public final class TokenClient implements ClusterAccess {
     /** A request repeats its query until the handover has happened, and gets one event. */
     private final Set<String> recordedHandovers = new HashSet<>();
 
-    /** Wraps a client, which stays open when this one is closed. */
-    public TokenClient(MetadataClient group, Optional<TlsFiles> tls, TokenRow token) {
-        this(group, tls, token, Optional.empty(), Optional.empty(), true);
+    /**
+     * Wraps a client, which stays open when this one is closed. {@code source} is the address of
+     * the token's holder.
+     */
+    public TokenClient(
+            MetadataClient group, Optional<TlsFiles> tls, TokenRow token, String source) {
+        this(group, tls, token, source, Optional.empty(), Optional.empty(), true);
     }
 
     private TokenClient(
             MetadataClient group,
             Optional<TlsFiles> tls,
             TokenRow token,
+            String source,
             Optional<RequestKey> key,
             Optional<Attempt> attempt,
             boolean filtered) {
         this.group = group;
         this.tls = tls;
         this.token = token;
+        this.source = source;
         this.key = key;
         this.attempt = attempt;
         this.filtered = filtered;
@@ -108,6 +115,7 @@ public final class TokenClient implements ClusterAccess {
                 condition.map(wanted -> wanted.on(group)).orElse(group),
                 tls,
                 token,
+                source,
                 request,
                 attempt,
                 filtered);
@@ -118,7 +126,8 @@ public final class TokenClient implements ClusterAccess {
      * started.
      */
     public TokenClient forAttempt(Attempt current) {
-        return new TokenClient(group, tls, token, Optional.empty(), Optional.of(current), false);
+        return new TokenClient(
+                group, tls, token, source, Optional.empty(), Optional.of(current), false);
     }
 
     @Override
@@ -133,7 +142,11 @@ public final class TokenClient implements ClusterAccess {
         Answer answer =
                 group.submit(
                         new Command.OnBehalf(
-                                token.id(), commandKey, attempt.map(Attempt::number), command));
+                                token.id(),
+                                commandKey,
+                                attempt.map(Attempt::number),
+                                command,
+                                source));
         return filtered && !token.prefix().isEmpty() ? fields.hideIn(answer) : answer;
     }
 
@@ -219,7 +232,7 @@ public final class TokenClient implements ClusterAccess {
     public RemoteCluster servedToRemote(OpenPoints points) {
         Access.REPLICATE.check(token);
         return new ServedCluster(
-                new TokenClient(group, tls, token, key, attempt, false),
+                new TokenClient(group, tls, token, source, key, attempt, false),
                 points,
                 RemoteRow.ofTokenPrefix(token.prefix()).orElseThrow());
     }

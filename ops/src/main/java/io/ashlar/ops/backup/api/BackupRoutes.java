@@ -513,8 +513,10 @@ public final class BackupRoutes {
                                     () -> job,
                                     job::warn,
                                     job::warn);
-                    Optional<WrappedKey> key = settings.newKey(backup.encrypted());
-                    RestoreOptions options = RestoreOptions.of(caller(call), given, key);
+                    Optional<WrappedKey> key = settings.newKey(job.cluster(), backup.encrypted());
+                    RestoreOptions options =
+                            RestoreOptions.of(caller(call), given, key)
+                                    .withClusterKey(job.cluster(), to, backup);
                     if (instant) {
                         restore.instantly(to, Optional.of(job.id()), 0, options);
                         return JobResult.overwritten(0, Optional.empty());

@@ -102,7 +102,7 @@ public final class SourceRoutes {
                 new LiveImport.Target(
                         name,
                         Policy.given(wanted.policy),
-                        settings.newKey(wanted.encrypted.orElse(false)),
+                        settings.newKey(call.cluster(), wanted.encrypted.orElse(false)),
                         wanted.blockSize.orElse(VolumeRow.DEFAULT_BLOCK_BYTES),
                         call.labels(wanted.labels),
                         wanted.raw.orElse(false));

@@ -260,8 +260,7 @@ public final class BackupCommands {
             @Option(
                             names = "--master-key",
                             paramLabel = "FILE",
-                            description =
-                                    "Encrypts a new volume, as 'volume create' does. The backup of an encrypted volume needs it.")
+                            description = "Encrypts a new volume, as 'volume create' does.")
                     Optional<Path> masterKey,
             @Mixin StoreOptions store) {
         if (toFile.isPresent() && (to.isPresent() || masterKey.isPresent())) {
@@ -299,7 +298,11 @@ public final class BackupCommands {
                                     restoreOf(store, backups, backup, skipUnreadable);
                             String volume = to.orElse(backup.volume());
                             if (instant) {
-                                restore.instantly(volume, Optional.empty(), 0, options);
+                                restore.instantly(
+                                        volume,
+                                        Optional.empty(),
+                                        0,
+                                        options.withClusterKey(session, volume, backup));
                                 return SourceStartReport.since(
                                         startNanos, volume, backup.fullName());
                             }
@@ -309,7 +312,7 @@ public final class BackupCommands {
                                             volume,
                                             RewriteRequest.once(),
                                             Optional.of(guards.policy()).filter(_ -> overwrite),
-                                            options);
+                                            options.withClusterKey(session, volume, backup));
                         });
         if (report instanceof RestoreReport restored) {
             restored.requireComplete();
@@ -363,8 +366,7 @@ public final class BackupCommands {
             @Option(
                             names = "--master-key",
                             paramLabel = "FILE",
-                            description =
-                                    "Encrypts the volumes that were encrypted. Their backups need it.")
+                            description = "Encrypts the volumes that were encrypted.")
                     Optional<Path> masterKey,
             @Mixin StoreOptions store) {
         var _ = settings.given().applyTo(VolumeSettings.DEFAULT_POLICY); // refuses invalid options
@@ -639,6 +641,7 @@ public final class BackupCommands {
                         ErrorCode.IN_USE, backups.describe(hold) + ", or add --force");
             }
         }
+        backups.record("backup.release", id.toString(), "");
         return holds.stream().flatMap(hold -> backups.release(hold.volume(), id).stream()).toList();
     }
 
@@ -660,6 +663,8 @@ public final class BackupCommands {
                 store,
                 backups -> {
                     byte[] export = backups.tables(normalized(cluster));
+                    backups.record(
+                            "backup.tables", cluster.orElse(""), "file=" + file.toAbsolutePath());
                     try {
                         DurableFile.replacePrivately(file, out -> out.write(export));
                     } catch (IOException e) {

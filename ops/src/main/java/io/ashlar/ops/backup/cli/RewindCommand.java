@@ -59,6 +59,7 @@ public final class RewindCommand implements Runnable {
             throw new StorageException(
                     ErrorCode.INVALID, "nothing was changed: the answer was not yes");
         }
+        view.record("store.rewind", time.toString(), "removed=" + rewind.laterBackups().size());
         BackgroundCommand.workBegins();
         rewind.run();
         return new RewindReport(

@@ -247,7 +247,7 @@ public final class StoreCommands {
     void kit(
             @Parameters(index = "0", paramLabel = "NAME") String name,
             @Parameters(index = "1", paramLabel = "FILE") Path file) {
-        RecoveryKit.write(file, stores.definition(name));
+        registration.writeKit(file, stores.definition(name));
         session.print(new DoneReport("wrote", file.toString()));
     }
 

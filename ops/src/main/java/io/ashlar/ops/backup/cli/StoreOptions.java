@@ -9,6 +9,7 @@ import io.ashlar.ops.backup.store.BackupStoreAccess;
 import io.ashlar.ops.backup.store.NamedStores;
 import io.ashlar.ops.backup.store.RecoveryKit;
 import io.ashlar.ops.cli.session.Session;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -53,6 +54,19 @@ final class StoreOptions {
     private @Nullable CommandSpec command;
 
     private @Nullable BackupStoreAccess resolved;
+
+    /** Returns the options for an argument that is a name, a location, or the path of a kit. */
+    static StoreOptions of(String word, Optional<Path> key, CommandSpec command) {
+        StoreOptions options = new StoreOptions();
+        if (!word.contains("://") && Files.isRegularFile(Path.of(word))) {
+            options.kit = Optional.of(Path.of(word));
+        } else {
+            options.store = Optional.of(word);
+        }
+        options.key = key;
+        options.command = command;
+        return options;
+    }
 
     /** Returns the store. The cluster is asked at most once. */
     BackupStoreAccess access(Session session) {
@@ -167,18 +181,10 @@ final class StoreOptions {
         try {
             return new NamedStores(session).list();
         } catch (StorageException e) {
-            if (needsCluster() && hasGroup(session)) {
+            if (needsCluster() && session.isConfigured()) {
                 throw e;
             }
             return List.of();
-        }
-    }
-
-    private static boolean hasGroup(Session session) {
-        try {
-            return !session.group().isEmpty();
-        } catch (StorageException _) {
-            return false;
         }
     }
 

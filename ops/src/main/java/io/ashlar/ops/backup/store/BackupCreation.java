@@ -6,9 +6,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.DoubleConsumer;
 
@@ -103,22 +101,15 @@ final class BackupCreation {
     }
 
     private Root attempt(boolean full) {
-        List<String> earlier = NewPacks.listByCommands(store, store.checkpoints());
-        Map<String, Root> readable = Root.readAll(store, earlier);
-        Baseline baseline = new Baseline(store, source, roots, readable.values(), full);
-        List<String> obsolete = new ArrayList<>(earlier);
-        readable.forEach((object, checkpoint) -> {
-            if (checkpoint.mayOverwrite(name)) {
-                obsolete.remove(object);
-            }
-        });
+        Checkpoints.Earlier earlier = Checkpoints.Earlier.read(store, name);
+        Baseline baseline = new Baseline(store, source, roots, earlier.readable(), full);
         if (!baseline.unusable().isEmpty()) {
             store.warn(
                     "earlier backups of '%s' have archived, missing or damaged packs (%s), whose blocks are sent again"
                             .formatted(store.volume(), baseline.unusable().size()));
         }
         try (NewPacks packs = new NewPacks(store)) {
-            Checkpoints checkpoints = new Checkpoints(store, packs, obsolete);
+            Checkpoints checkpoints = new Checkpoints(store, packs, earlier.obsolete());
             Root root;
             try {
                 root = upload(baseline, packs, checkpoints);
@@ -146,7 +137,7 @@ final class BackupCreation {
                     }
                     if (packs.isAtPackBoundary()
                             && saved > baseline.resumesAt()
-                            && checkpoints.isDueAfterPack(map)) {
+                            && checkpoints.isDue(map)) {
                         BackupMap head = checkpoints.below(map, part, leaf, endBlock);
                         checkpoints.write(describe(baseline, head, packs.map(head), packs, saved));
                     }

@@ -61,6 +61,21 @@ final class BackupMap {
         repaired = true;
     }
 
+    /** Returns an empty map for a copy of this one's content. */
+    BackupMap withoutParts() {
+        BackupMap empty = new BackupMap();
+        empty.repaired = repaired;
+        return empty;
+    }
+
+    /** Returns a much smaller map that has only the places of the leaves. */
+    BackupMap withoutDataPacks() {
+        BackupMap small = withoutParts();
+        parts.forEach((number, part) ->
+                small.parts.put(number, new Part(part.place, List.of(), part.blocks)));
+        return small;
+    }
+
     /** The parts by number. Part N begins at block N times {@link Leaf#BLOCKS}. */
     NavigableMap<Integer, Part> parts() {
         return parts;

@@ -108,7 +108,7 @@ record BackupReader(VolumeStore store) {
         return currentRoot(backup).map(Root::backup);
     }
 
-    private Optional<Root> currentRoot(Backup backup) {
+    Optional<Root> currentRoot(Backup backup) {
         Optional<Root> now = Roots.read(store, backup.name(), true);
         if (now.isEmpty() && store.readIfPresent(store.label()).isEmpty()) {
             throw new StorageException(

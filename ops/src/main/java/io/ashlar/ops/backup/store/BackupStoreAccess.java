@@ -111,7 +111,8 @@ public record BackupStoreAccess(String location, String keySource) {
                 .map(name -> new NamedStores(cluster).definition(name))
                 .or(() -> StoreReference.kit(keySource).map(kit -> RecoveryKit.read(Path.of(kit))))
                 .map(store -> openWithAnyCredentials(store, uncached))
-                .orElseGet(() -> prepare(Backups.open(location, key, Optional.empty(), uncached)));
+                .orElseGet(() -> prepare(Backups.open(location, key, Optional.empty(), uncached)))
+                .recordingIn(new StoreAudit(cluster, this));
     }
 
     /**

@@ -193,6 +193,15 @@ public final class Backups implements AutoCloseable {
         return with(environment.withOptions(options));
     }
 
+    Backups recordingIn(StoreAudit audit) {
+        return with(environment.with(audit));
+    }
+
+    /** Records in the audit log that an action on this store is about to be done. */
+    public void record(String action, String subject, String detail) {
+        environment.record(action, subject, detail);
+    }
+
     private Backups with(Environment other) {
         return new Backups(objects, key, compression, other);
     }
@@ -219,7 +228,24 @@ public final class Backups implements AutoCloseable {
         return hold.description(environment);
     }
 
-    private VolumeStore store(String volume) {
+    ObjectStore objects() {
+        return objects;
+    }
+
+    Optional<BackupKey> key() {
+        return key;
+    }
+
+    Consumer<String> warnings() {
+        return environment.warnings();
+    }
+
+    /** Fails if a volume has no backups. */
+    public void requireBackups(String volume) {
+        Roots.requireAny(store(volume));
+    }
+
+    VolumeStore store(String volume) {
         return new VolumeStore(objects, volume, key, compression, environment);
     }
 
@@ -344,7 +370,11 @@ public final class Backups implements AutoCloseable {
         return new Takeovers(clusterObjects());
     }
 
-    private ClusterObjects clusterObjects() {
+    TableExports tableExports() {
+        return new TableExports(objects, key, compression);
+    }
+
+    ClusterObjects clusterObjects() {
         return new ClusterObjects(objects, key, compression);
     }
 
@@ -672,7 +702,7 @@ public final class Backups implements AutoCloseable {
     public void saveTables(ClusterId cluster, byte[] export) {
         key.ifPresent(BackupKey::requireSecret);
         marker().requireNoOther();
-        new TableExports(objects, key, compression).save(cluster, export);
+        tableExports().save(cluster.toString(), export);
     }
 
     /**
@@ -680,7 +710,7 @@ public final class Backups implements AutoCloseable {
      * store has exports of several clusters.
      */
     public byte[] tables(Optional<String> cluster) {
-        return new TableExports(objects, key, compression).newest(cluster, environment.warnings());
+        return tableExports().newest(cluster, environment.warnings());
     }
 
     @Override

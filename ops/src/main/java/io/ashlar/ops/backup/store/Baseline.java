@@ -117,7 +117,7 @@ final class Baseline {
                 .map(known ->
                         (int)
                                 roots.reversed().stream()
-                                        .dropWhile(root -> !known.include(root))
+                                        .dropWhile(root -> !known.include(root.backup()))
                                         .count())
                 .orElse(roots.size());
     }

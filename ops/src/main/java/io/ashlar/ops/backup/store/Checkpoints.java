@@ -1,8 +1,10 @@
 package io.ashlar.ops.backup.store;
 
 import io.ashlar.common.error.StorageException;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Writes and deletes the checkpoints of one backup run. A checkpoint records what has been uploaded
@@ -12,6 +14,28 @@ import java.util.List;
  * thread.
  */
 final class Checkpoints {
+
+    /**
+     * The checkpoints of other runs.
+     *
+     * @param readable the oldest first
+     * @param obsolete the objects to delete when this run is complete
+     */
+    record Earlier(List<Root> readable, List<String> obsolete) {
+        /** Reads them for a run that stores the backup with this name. */
+        static Earlier read(VolumeStore store, String backup) {
+            List<String> objects =
+                    new ArrayList<>(NewPacks.listByCommands(store, store.checkpoints()));
+            Map<String, Root> readable = Root.readAll(store, objects);
+            readable.forEach((object, checkpoint) -> {
+                if (checkpoint.mayOverwrite(backup)) {
+                    objects.remove(object);
+                }
+            });
+            return new Earlier(List.copyOf(readable.values()), objects);
+        }
+    }
+
     /**
      * The interval between checkpoints is the data sent so far divided by this number. It grows
      * because each checkpoint stores the whole map again.
@@ -30,7 +54,7 @@ final class Checkpoints {
     private final NewPacks packs;
     private final String own;
     private final List<String> earlier;
-    private int dataPacks;
+
     private int packsAtLastCheckpoint;
     private volatile boolean mayBeStored;
 
@@ -45,12 +69,13 @@ final class Checkpoints {
         this.earlier = earlier;
     }
 
-    /** Counts a full data pack, and says whether a checkpoint should follow it. */
-    boolean isDueAfterPack(BackupMap map) {
-        dataPacks++;
+    /** Says whether enough data packs were filled since the last checkpoint. */
+    boolean isDue(BackupMap map) {
+        int dataPacks = packs.fullDataPacks();
         long interval =
-                Math.min(
+                Math.clamp(
                         dataPacks / INTERVAL_DIVISOR,
+                        1,
                         MAX_INTERVAL_BYTES / store.environment().packBytes());
         if (dataPacks - packsAtLastCheckpoint
                 < Math.max(interval, map.parts().size() / PARTS_PER_PACK)) {

@@ -5,9 +5,18 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.Compression;
 import io.ashlar.common.objects.ObjectStore;
 import io.ashlar.ops.json.Json;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Reads and writes the JSON documents under {@code _clusters/}, which are encoded like roots. Each
@@ -15,6 +24,8 @@ import tools.jackson.core.JacksonException;
  */
 final class ClusterObjects {
     private static final String TOP = "_clusters/";
+    private static final Pattern NAME =
+            Pattern.compile(TOP + "([^/]+)/[^/]+/((?:[a-z]+/)?[^./][^/]*)");
 
     private final ObjectStore objects;
     private final Optional<BackupKey> key;
@@ -55,6 +66,37 @@ final class ClusterObjects {
                 throw new StorageException(ErrorCode.CORRUPT, object + " is damaged");
             }
         });
+    }
+
+    /** Copies the documents of this key that the target lacks, or has from an earlier time. */
+    void copyTo(ClusterObjects target, Consumer<String> warnings) {
+        Map<String, Instant> stored =
+                target.objects.list(TOP).stream()
+                        .collect(
+                                Collectors.toMap(
+                                        ObjectStore.Entry::name, ObjectStore.Entry::modified));
+        Set<String> recorded = new TreeSet<>();
+        for (ObjectStore.Entry entry : objects.list(TOP)) {
+            Matcher name = NAME.matcher(entry.name());
+            if (!name.matches() || !entry.name().startsWith(directory(name.group(1)))) {
+                continue;
+            }
+            String copy = target.directory(name.group(1)) + name.group(2);
+            if (name.group(2).startsWith(ClusterRecords.DIRECTORY)) {
+                recorded.add(name.group(1));
+            } else if (stored.getOrDefault(copy, Instant.MIN).isBefore(entry.modified())) {
+                read(entry.name(), JsonNode.class)
+                        .ifPresentOrElse(
+                                document -> target.write(copy, document),
+                                () ->
+                                        warnings.accept(
+                                                entry.name() + " is damaged, and was not copied"));
+            }
+        }
+        for (String cluster : recorded) {
+            new ClusterRecords(this, cluster, warnings)
+                    .copyTo(new ClusterRecords(target, cluster, warnings));
+        }
     }
 
     void deleteAll(List<String> names) {

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -17,6 +18,8 @@ import java.util.stream.Stream;
  * so several processes can store them without a lock.
  */
 public final class ClusterRecords {
+    static final String DIRECTORY = "records/";
+
     private static final BackupTask.Keep KEPT = new BackupTask.Keep(100, 7 * 24, 400, 0, 240);
 
     /** A stored version that is dated later than this is taken for the work of a wrong clock. */
@@ -45,7 +48,7 @@ public final class ClusterRecords {
 
     ClusterRecords(ClusterObjects objects, String cluster, Consumer<String> warnings) {
         this.objects = objects;
-        this.directory = objects.directory(cluster) + "records/";
+        this.directory = objects.directory(cluster) + DIRECTORY;
         this.warnings = warnings;
     }
 
@@ -83,6 +86,42 @@ public final class ClusterRecords {
         objects.deleteAll(
                 earlier.stream().filter(old -> !kept.contains(old)).map(Listed::object).toList());
         return true;
+    }
+
+    /**
+     * Copies the versions that the target lacks. None gets a place after a later one, which may
+     * have revoked a token.
+     */
+    void copyTo(ClusterRecords target) {
+        List<Listed> versions = list();
+        List<Listed> stored = target.list();
+        List<Long> times = versions.stream().map(Listed::atMillis).toList();
+        Set<Long> copied = stored.stream().map(Listed::atMillis).collect(Collectors.toSet());
+        long last = stored.isEmpty() ? 0 : stored.getLast().number;
+        for (Listed version : versions) {
+            if (copied.contains(version.atMillis)) {
+                continue;
+            }
+            int position = times.indexOf(version.atMillis);
+            long limit =
+                    stored.stream()
+                            .filter(other ->
+                                    times.contains(other.atMillis)
+                                            ? times.indexOf(other.atMillis) > position
+                                            : other.atMillis > version.atMillis)
+                            .mapToLong(Listed::number)
+                            .min()
+                            .orElse(Long.MAX_VALUE);
+            last++;
+            // Versions with equal numbers are ordered by time.
+            String object = target.directory + Math.min(last, limit) + "-" + version.atMillis;
+            read(version)
+                    .ifPresentOrElse(
+                            content -> target.objects.write(object, content),
+                            () ->
+                                    warnings.accept(
+                                            version.object + " is damaged, and was not copied"));
+        }
     }
 
     private static boolean isSame(Version one, Version other) {

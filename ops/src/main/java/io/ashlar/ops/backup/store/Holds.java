@@ -163,6 +163,9 @@ final class Holds {
         try {
             objects.write(marker, new byte[0]);
             holds = on(backup);
+            if (holds.isEmpty()) {
+                store.environment().record("backup.delete", store.volume() + "@" + backup, "");
+            }
             lock.check();
         } catch (StorageException e) {
             removeMarker(marker, e);

@@ -16,10 +16,10 @@ public record KnownBackups(
         String store, List<BackupRow.InStore> recorded, List<SnapshotRow> snapshots) {
 
     /** Whether the cluster's history includes the snapshot of this backup. */
-    boolean include(Root root) {
-        long id = root.backup().snapshotId();
-        long time = root.backup().atMillis();
-        return hasSnapshotOf(root.backup())
+    public boolean include(Backup backup) {
+        long id = backup.snapshotId();
+        long time = backup.atMillis();
+        return hasSnapshotOf(backup)
                 || recorded.stream()
                         .anyMatch(row ->
                                 row.snapshot().value() == id

@@ -82,6 +82,42 @@ final class Leaf {
         }
     }
 
+    /** Maps these blocks to a chunk that has them in this order. */
+    void put(List<Span> spans, Place chunk) {
+        int index = 0;
+        for (Span span : spans) {
+            put(span.first(), new Piece(span.count(), chunk, index));
+            index += span.count();
+        }
+    }
+
+    /** The blocks that have data. */
+    BitSet mapped() {
+        BitSet blocks = new BitSet();
+        pieces.forEach((first, piece) -> blocks.set(first, first + piece.count));
+        return blocks;
+    }
+
+    /** The blocks that another map of the same part has at the same position of the same chunk. */
+    BitSet sharedWith(Leaf other) {
+        BitSet shared = new BitSet();
+        pieces.forEach((first, piece) -> {
+            int end = first + piece.count;
+            for (Map.Entry<Integer, Piece> entry : other.piecesFrom(first).entrySet()) {
+                int start = entry.getKey();
+                Piece theirs = entry.getValue();
+                if (start >= end) {
+                    break;
+                }
+                if (theirs.chunk.equals(piece.chunk)
+                        && theirs.index - start == piece.index - first) {
+                    shared.set(Math.max(first, start), Math.min(end, start + theirs.count));
+                }
+            }
+        });
+        return shared;
+    }
+
     /** The blocks whose data is in one of these packs. */
     BitSet blocksIn(Set<String> packs) {
         BitSet blocks = new BitSet();

@@ -180,11 +180,7 @@ final class MapUpdate implements AutoCloseable {
     }
 
     private void record(Work work, List<Span> spans, Place chunk) {
-        int index = 0;
-        for (Span span : spans) {
-            work.leaf.put(span.first(), new Leaf.Piece(span.count(), chunk, index));
-            index += span.count();
-        }
+        work.leaf.put(spans, chunk);
         listener.saved(work.part, work.leaf, spans.getLast().first() + spans.getLast().count());
     }
 

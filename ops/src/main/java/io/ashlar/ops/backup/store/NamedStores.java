@@ -6,6 +6,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ObjectNames;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.SealedSecret;
 import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.ops.cluster.ClusterAccess;
 import java.nio.file.Files;
@@ -102,12 +103,13 @@ public record NamedStores(ClusterAccess cluster) {
                 store.keyId(),
                 sealed.orElse(""),
                 sealed.isPresent() ? "" : StoreLocation.absolute(kit),
-                false);
+                false,
+                0,
+                0);
     }
 
-    /** Sealed secrets depend on this text, so it must not change. */
     private static String subject(String name) {
-        return "the secrets of store " + name;
+        return SealedSecret.Kind.STORE.subject(name);
     }
 
     /** Returns the error for a location that lacks the marker of its store. */

@@ -30,6 +30,7 @@ final class NewPacks implements AutoCloseable {
     private final PackWriter data;
     private final PackWriter maps;
     private long bytes;
+    private int fullDataPacks;
 
     NewPacks(VolumeStore store) {
         this.store = store;
@@ -64,7 +65,13 @@ final class NewPacks implements AutoCloseable {
 
     /** Adds a frame of blocks. */
     Place data(PackForm.Frame frame) {
-        return data.add(frame);
+        Place place = data.add(frame);
+        fullDataPacks += isAtPackBoundary() ? 1 : 0;
+        return place;
+    }
+
+    int fullDataPacks() {
+        return fullDataPacks;
     }
 
     /** Whether the last call of {@link #data} filled a pack. */

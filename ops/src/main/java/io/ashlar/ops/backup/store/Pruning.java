@@ -52,7 +52,7 @@ final class Pruning {
                     ErrorCode.INVALID,
                     "the retention rules keep no backup: at least one must be kept");
         }
-        requireBackups();
+        Roots.requireAny(store);
         if (dryRun) {
             Roots roots = Roots.read(store);
             Plan plan = plan(roots, retention, scope, spared);
@@ -77,16 +77,6 @@ final class Pruning {
         return backups.stream()
                 .filter(name -> held.stream().noneMatch(hold -> hold.backup().equals(name)))
                 .toList();
-    }
-
-    /**
-     * Fails if the volume has no backups. This is checked before the lock is taken, because taking
-     * it would create a directory for a mistyped volume name.
-     */
-    private void requireBackups() {
-        if (Roots.names(store).isEmpty()) {
-            throw Roots.noBackup(store.volume());
-        }
     }
 
     private Plan plan(
@@ -158,7 +148,7 @@ final class Pruning {
 
     /** Deletes one backup, even a damaged one, unless it is held. */
     Backups.Pruned delete(String name) {
-        requireBackups();
+        Roots.requireAny(store);
         try (VolumeLock lock = VolumeLock.take(store)) {
             Roots roots = Roots.read(store);
             if (!roots.contains(name)) {

@@ -41,7 +41,7 @@ public final class RecoveryKit {
 #     ashlar store add --kit KIT
 #     ashlar backup restore-all
 # If the store has moved, add a name and the new location to the first command. If its
-# credentials have changed, add --credentials FILE. Do not edit the fields below.
+# credentials have changed or are not below, add --credentials FILE. Do not edit the fields.
 # For encrypted volumes, add --master-key FILE to the second command, with the master key
 # of the new cluster. The old master key is not needed.
 # The new cluster takes over these backups and their schedules. For a rehearsal, add --trial.

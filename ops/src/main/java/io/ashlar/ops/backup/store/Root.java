@@ -70,6 +70,21 @@ record Root(Backup backup, Extension extension) {
             labels = Labels.sorted(Objects.requireNonNullElse(labels, Map.of()));
             blockBytes = blockBytes == 0 ? VolumeRow.DEFAULT_BLOCK_BYTES : blockBytes;
         }
+
+        private Extension with(long newSequence, int newTimeline, long saved) {
+            return new Extension(
+                    newSequence,
+                    newTimeline,
+                    full,
+                    saved,
+                    blockBytes,
+                    labels,
+                    owner,
+                    volume,
+                    schedule,
+                    group,
+                    groupSize);
+        }
     }
 
     /**
@@ -174,6 +189,20 @@ record Root(Backup backup, Extension extension) {
 
     long sequence() {
         return extension.sequence;
+    }
+
+    int timeline() {
+        return extension.timeline;
+    }
+
+    /** Returns a copy with another place in the order of a store's backups. */
+    Root numbered(long sequence, int timeline) {
+        return new Root(backup, extension.with(sequence, timeline, extension.savedBytes));
+    }
+
+    /** Returns a checkpoint whose map is complete below an offset. */
+    Root savedBelow(long offset) {
+        return new Root(backup, extension.with(extension.sequence, extension.timeline, offset));
     }
 
     /** Whether both are the same backup, although their maps may be in different places. */

@@ -277,6 +277,26 @@ record Roots(
         return readable.stream().filter(root -> root.name().equals(name)).findFirst();
     }
 
+    /** Finds the backup with the name and the snapshot of one in another store. */
+    Optional<Root> sameAs(Root other) {
+        Backup wanted = other.backup();
+        return named(other.name())
+                .filter(root ->
+                        root.identity().equals(other.identity())
+                                && root.backup().snapshotId() == wanted.snapshotId()
+                                && root.backup().atMillis() == wanted.atMillis()
+                                && root.backup().size() == wanted.size()
+                                && root.backup().mark().equals(wanted.mark()));
+    }
+
+    /** Adds a root that was written after the listing. */
+    Roots with(Root root) {
+        List<Root> all = new ArrayList<>(readable);
+        all.removeIf(other -> other.name().equals(root.name()));
+        all.add(root);
+        return new Roots(volume, sorted(all), unreadable, listed, labelled);
+    }
+
     /** Returns the backup with this name if its root cannot be read. */
     Optional<Backups.Unreadable> damaged(String name) {
         return unreadable.stream().filter(root -> root.name().equals(name)).findFirst();
@@ -301,6 +321,16 @@ record Roots(
     /** Whether a backup has been completed since this checkpoint's backup began. */
     boolean supersede(Root checkpoint) {
         return checkpoint.sequence() < nextSequence();
+    }
+
+    /**
+     * Fails if a volume has no backups. Check this before taking the lock, which would create a
+     * directory for a mistyped name.
+     */
+    static void requireAny(VolumeStore store) {
+        if (names(store).isEmpty()) {
+            throw noBackup(store.volume());
+        }
     }
 
     static StorageException noBackup(String volume) {

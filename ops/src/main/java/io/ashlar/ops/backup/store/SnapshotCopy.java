@@ -255,7 +255,8 @@ public final class SnapshotCopy {
     private static byte[] read(BulkClient source, long at, int length, Unreadable unreadable) {
         int stored = Math.clamp(source.bytes() - at, 0, length);
         try {
-            return Arrays.copyOf(stored == 0 ? ZEROS : source.read(at, stored), length);
+            byte[] data = stored == 0 ? ZEROS : source.read(at, stored);
+            return stored == length ? data : Arrays.copyOf(data, length);
         } catch (StorageException e) {
             if (e.code() != ErrorCode.IO) {
                 throw e;

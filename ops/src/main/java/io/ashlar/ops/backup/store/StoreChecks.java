@@ -35,6 +35,19 @@ final class StoreChecks {
         require(objects.list(name).isEmpty(), "still lists a deleted object");
     }
 
+    /** Fails if two locations, such as a directory and a link to it, are one store. */
+    static void requireDifferent(ObjectStore source, ObjectStore target) {
+        String name = "_probe-" + UUID.randomUUID();
+        target.write(name, new byte[0]);
+        try {
+            if (!source.list(name).isEmpty()) {
+                throw StorageException.invalid("the source and the target are the same store");
+            }
+        } finally {
+            target.delete(name);
+        }
+    }
+
     private static void require(boolean condition, String fault) {
         if (!condition) {
             throw new StorageException(ErrorCode.IO, "the store " + fault);

@@ -2,15 +2,18 @@ package io.ashlar.ops.backup.store;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.objects.Compression;
 import io.ashlar.common.objects.ObjectStore;
+import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Saves copies of a cluster's metadata (exports of its mapping tables) in a backup store, and reads
@@ -22,7 +25,7 @@ final class TableExports {
     private static final String DIRECTORY = "_tables/";
     private static final int KEPT = 5;
 
-    private record Export(String object, String cluster, long number) {}
+    private record Export(String object, String cluster, long number, Instant modified) {}
 
     private final ObjectStore objects;
     private final PackForm form;
@@ -35,8 +38,8 @@ final class TableExports {
     }
 
     /** Stores an export, reads it back to verify it, and only then deletes the oldest exports. */
-    void save(ClusterId cluster, byte[] text) {
-        List<Export> earlier = list(Optional.of(cluster.toString()));
+    void save(String cluster, byte[] text) {
+        List<Export> earlier = list(Optional.of(cluster));
         long number = earlier.isEmpty() ? 1 : earlier.getFirst().number + 1;
         String object = DIRECTORY + cluster + "-" + keyId + "-" + number;
         objects.write(object, form.sealObject(object, text));
@@ -71,14 +74,32 @@ final class TableExports {
                 "the store has no readable export of the mapping tables for this key: only scheduled backups store one");
     }
 
+    /** Copies each cluster's newest export, unless the target has got one since. */
+    void copyTo(TableExports target, Consumer<String> warnings) {
+        Set<String> done = new HashSet<>();
+        for (Export export : list(Optional.empty())) {
+            if (done.add(export.cluster)
+                    && target.list(Optional.of(export.cluster)).stream()
+                            .allMatch(other -> other.modified.isBefore(export.modified))) {
+                VolumeStore.unlessDamaged(() -> newest(Optional.of(export.cluster), warnings))
+                        .ifPresent(text -> target.save(export.cluster, text));
+            }
+        }
+    }
+
     /** Lists the exports that were written with this key, the newest first. */
     private List<Export> list(Optional<String> cluster) {
         Pattern name = Pattern.compile(DIRECTORY + "(.+)-" + keyId + "-(\\d{1,18})");
         return objects.list(DIRECTORY).stream()
-                .map(entry -> name.matcher(entry.name()))
-                .filter(Matcher::matches)
-                .map(match ->
-                        new Export(match.group(), match.group(1), Long.parseLong(match.group(2))))
+                .flatMap(entry ->
+                        Stream.of(name.matcher(entry.name()))
+                                .filter(Matcher::matches)
+                                .map(match ->
+                                        new Export(
+                                                match.group(),
+                                                match.group(1),
+                                                Long.parseLong(match.group(2)),
+                                                entry.modified())))
                 .filter(export -> cluster.map(export.cluster::equals).orElse(true))
                 .sorted(Comparator.comparingLong(Export::number).reversed())
                 .toList();

@@ -12,8 +12,9 @@
  *
  * <p>{@link io.ashlar.ops.backup.store.Backups} is the entry point. It delegates each command to
  * one class: {@code BackupCreation}, {@code Restoration}, {@code Verification}, {@code Pruning} or
- * {@code Repair}. {@link io.ashlar.ops.backup.store.SnapshotSource} reads the changed blocks from
- * the cluster, and {@code VolumeStore} names and reads the objects of one volume.
+ * {@code Repair}. {@link io.ashlar.ops.backup.store.StoreCopy} copies backups between two stores.
+ * {@link io.ashlar.ops.backup.store.SnapshotSource} reads the changed blocks from the cluster, and
+ * {@code VolumeStore} names and reads the objects of one volume.
  */
 @NullMarked
 package io.ashlar.ops.backup.store;

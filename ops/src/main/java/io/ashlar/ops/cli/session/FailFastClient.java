@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli.session;
 
+import io.ashlar.common.config.ProcessRole;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
@@ -8,6 +9,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.raft.PeerSurvey;
+import java.util.function.Supplier;
 
 /**
  * A metadata client that fails a request as soon as a probe of the peers shows that the group
@@ -23,9 +25,9 @@ final class FailFastClient implements MetadataClient {
     /**
      * Wraps a client, and closes it when this one is closed.
      *
-     * @param peers a probe of the peers' states that has already been started
+     * @param peers starts a probe of the peers' states
      */
-    FailFastClient(MetadataClient group, PeerSurvey peers) {
+    FailFastClient(MetadataClient group, Supplier<PeerSurvey> peers) {
         this.group = group;
         this.peers = new PeerProbes(peers);
     }
@@ -77,6 +79,12 @@ final class FailFastClient implements MetadataClient {
     @Override
     public Answer ask(Query query) {
         return new PendingRequest<>(peers, () -> group.ask(query)).answer();
+    }
+
+    @Override
+    public MetadataClient limitedTo(ProcessRole role) {
+        var _ = group.limitedTo(role);
+        return this;
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.ashlar.ops.cli.session;
 
 import io.ashlar.metadata.raft.PeerSurvey;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Asks the metadata peers for their states, to find out why a request is slow. Concurrent requests
@@ -9,17 +11,20 @@ import io.ashlar.metadata.raft.PeerSurvey;
  */
 final class PeerProbes {
 
-    private PeerSurvey latest;
+    private final Supplier<PeerSurvey> first;
+    private Optional<PeerSurvey> latest = Optional.empty();
 
-    PeerProbes(PeerSurvey first) {
-        latest = first;
+    /** The first probe starts only when it is needed, because it costs more than most requests. */
+    PeerProbes(Supplier<PeerSurvey> first) {
+        this.first = first;
     }
 
     /** Returns the probe in flight, or starts a new one. */
     synchronized PeerSurvey current() {
-        if (latest.over().isDone()) {
-            latest = latest.again();
-        }
-        return latest;
+        latest =
+                Optional.of(
+                        latest.map(last -> last.over().isDone() ? last.again() : last)
+                                .orElseGet(first));
+        return latest.orElseThrow();
     }
 }

@@ -22,8 +22,10 @@ import java.util.function.Supplier;
  */
 final class PendingRequest<A> {
 
-    /** Most answers arrive within this time, and need no probe. */
-    private static final Duration FAST_ANSWER = Duration.ofMillis(200);
+    /** Most answers arrive within this time, also a new process's first, and need no probe. */
+    private static final Duration FAST_ANSWER = Duration.ofSeconds(1);
+
+    private static final Duration ANSWER_IN_FLIGHT = Duration.ofMillis(200);
 
     /**
      * The delay between probes. They are repeated because a group that looked healthy may just have
@@ -104,9 +106,7 @@ final class PendingRequest<A> {
             Optional<String> obstacle =
                     answer.isDone() ? Optional.empty() : MetadataGroup.obstacle(peers);
             boolean starting = System.nanoTime() - startNanos < grace.toNanos() && !stuck();
-            if (obstacle.isPresent()
-                    && !starting
-                    && !awaitDone(FAST_ANSWER)) { // an answer may be in flight
+            if (obstacle.isPresent() && !starting && !awaitDone(ANSWER_IN_FLIGHT)) {
                 throw new StorageException(ErrorCode.UNAVAILABLE, obstacle.get());
             }
             if (awaitDone(PROBE_INTERVAL)) {

@@ -3,6 +3,7 @@ package io.ashlar.ops.cli.session;
 import io.ashlar.common.config.ClusterAddresses;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Printable;
+import io.ashlar.common.config.ProcessRole;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -14,6 +15,7 @@ import io.ashlar.metadata.raft.MetadataGroup;
 import io.ashlar.metadata.raft.PeerSurvey;
 import io.ashlar.ops.apiclient.relay.ApiJobs;
 import io.ashlar.ops.apiclient.relay.RelayClient;
+import io.ashlar.ops.cluster.Audit;
 import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.cluster.LazyClient;
 import io.ashlar.ops.cluster.Progress;
@@ -49,8 +51,7 @@ public final class Session implements ClusterAccess {
         /** Opens a client that fails a request as soon as probes show that no answer can come. */
         default MetadataClient connectFailingFast(
                 List<HostPort> group, Optional<TlsFiles> tls, Supplier<PeerSurvey> survey) {
-            PeerSurvey started = survey.get(); // it runs while the client's classes are loaded
-            return new FailFastClient(connect(group, tls), started);
+            return new FailFastClient(connect(group, tls), survey);
         }
     }
 
@@ -198,6 +199,15 @@ public final class Session implements ClusterAccess {
         return named;
     }
 
+    @Override
+    public boolean isConfigured() {
+        try {
+            return !group().isEmpty();
+        } catch (StorageException _) {
+            return false;
+        }
+    }
+
     /** Starts probing the state of each metadata peer. */
     public synchronized PeerSurvey survey() {
         lastSurvey = Optional.of(new MetadataGroup(group(), tls()).survey());
@@ -246,9 +256,10 @@ public final class Session implements ClusterAccess {
      *
      * @throws StorageException {@code INVALID} if no group is configured
      */
-    public MetadataClient lazyClient() {
+    public MetadataClient lazyClient(ProcessRole role) {
         List<HostPort> peers = group();
-        return new LazyClient(() -> connector.connectFailingFast(peers, tls(), this::survey));
+        return new LazyClient(
+                () -> connector.connectFailingFast(peers, tls(), this::survey).limitedTo(role));
     }
 
     /** Sets the destination of warnings and progress. */
@@ -269,6 +280,15 @@ public final class Session implements ClusterAccess {
     /** Returns the display for one data transfer. */
     public Progress progress() {
         return CopyProgress.of(this, err);
+    }
+
+    /** Records a command that must also work without a quorum, or says that it could not. */
+    public void recordIfPossible(Audit audit) {
+        try {
+            audit.record(this);
+        } catch (StorageException e) {
+            remark("the audit log has no record of this command: " + e.getMessage());
+        }
     }
 
     /** Prints a remark to the standard error, unless the output is for programs. */

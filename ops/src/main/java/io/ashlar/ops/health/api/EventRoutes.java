@@ -4,6 +4,7 @@ import static io.ashlar.ops.api.route.Access.READ;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.AuditFilter;
 import io.ashlar.ops.api.http.Responder;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.ListFilters;
@@ -26,6 +27,8 @@ public final class EventRoutes {
 
     private static final Parameter VOLUME =
             Parameter.text("volume", "Shows only events about this volume.");
+    private static final Parameter ACTOR =
+            Parameter.text("actor", "Shows only events that this user, token or role caused.");
     private static final Parameter AFTER =
             Parameter.text(
                     "after",
@@ -40,22 +43,24 @@ public final class EventRoutes {
                                 "listEvents",
                                 READ,
                                 "Lists the cluster's recent events, oldest first.")
-                        .with(VOLUME, ListFilters.NEWEST_FIRST)
+                        .with(VOLUME, ACTOR, ListFilters.NEWEST_FIRST)
                         .lists(Event.class, EventRoutes::list),
                 Route.of(
                                 "GET /v1/events/stream",
                                 "streamEvents",
                                 READ,
                                 "Sends events as they occur, as server-sent events. Each has its number as `id`, and an Event as `data`.")
-                        .with(VOLUME, AFTER)
+                        .with(VOLUME, ACTOR, AFTER)
                         .streams(EventRoutes::open));
     }
 
     private static Function<Events, List<Event>> selection(Call call) {
         Optional<String> volume = call.text(VOLUME).map(call::volume);
+        String actor = call.text(ACTOR).orElse("");
         return events ->
                 events.rows().stream()
                         .filter(row -> volume.stream().allMatch(row.volume()::equals))
+                        .filter(row -> AuditFilter.selectsActor(actor, row.actor()))
                         .map(Event::of)
                         .toList();
     }

@@ -90,7 +90,7 @@ final class EventStream {
         String message =
                 "the event log cannot resume after event %d; the stream continues after event %d"
                         .formatted(position, previous);
-        return Optional.of(new Event(previous, now, "events-lost", volume, "", message));
+        return Optional.of(new Event(previous, now, "events-lost", volume, "", message, ""));
     }
 
     private static String encode(Event event) {

@@ -4,6 +4,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.AuditFilter;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.ops.cli.session.OutputFormat;
@@ -41,6 +42,12 @@ public final class EventsCommand implements Runnable {
             paramLabel = "NAME",
             description = "Shows only events about this server.")
     private Optional<String> server = Optional.empty();
+
+    @Option(
+            names = "--actor",
+            paramLabel = "NAME",
+            description = "Shows only events that this user, token or role caused.")
+    private String actor = "";
 
     @Option(
             names = "--last",
@@ -117,8 +124,9 @@ public final class EventsCommand implements Runnable {
     }
 
     private boolean isWanted(NewsRow row) {
-        return volume.map(text ->
-                        VolumeReference.parse(text).map(VolumeReference::name).orElse(text))
+        return AuditFilter.selectsActor(actor, row.actor())
+                && volume.map(text ->
+                                VolumeReference.parse(text).map(VolumeReference::name).orElse(text))
                         .filter(name -> !name.equals(row.volume()))
                         .isEmpty()
                 && server.filter(name -> !List.of(row.server(), row.other()).contains(name))

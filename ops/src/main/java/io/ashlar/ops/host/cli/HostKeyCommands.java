@@ -3,6 +3,7 @@ package io.ashlar.ops.host.cli;
 import io.ashlar.common.config.ShellWord;
 import io.ashlar.metadata.model.HostKeyRow;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.cluster.Audit;
 import io.ashlar.ops.host.HostKeyFile;
 import io.ashlar.ops.host.HostKeysReport;
 import io.ashlar.ops.host.NvmeHostKeys;
@@ -35,7 +36,9 @@ public record HostKeyCommands(Session session) {
 
     @Command(name = "show", description = "Prints a host's key file, with its newest key.")
     void show(@Parameters(paramLabel = "NQN") String host) {
-        printFile(keys().get(host));
+        var key = keys().get(host);
+        new Audit("host-key.show", host, "").record(session);
+        printFile(key);
     }
 
     @Command(

@@ -11,7 +11,9 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.attach.Addresses;
+import io.ashlar.ops.attach.ClientMachine;
 import io.ashlar.ops.attach.NbdCluster;
 import io.ashlar.ops.attach.NbdConnector;
 import io.ashlar.ops.cli.session.Session;
@@ -110,6 +112,9 @@ final class ServerOption {
                         AccessRules.volume(export),
                         /* retained= */ SnapshotName.of(export).isPresent(),
                         /* former= */ true);
-        return Addresses.of(metadata.ask(query, Answer.Volume.class).view(), servers);
+        VolumeView view = metadata.ask(query, Answer.Volume.class).view();
+        return SnapshotName.of(export).isPresent()
+                ? Addresses.of(view, servers)
+                : Addresses.forOwner(view, servers, ClientMachine.local()::runs);
     }
 }

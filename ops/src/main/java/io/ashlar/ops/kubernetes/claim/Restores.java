@@ -22,6 +22,7 @@ import io.ashlar.ops.backup.store.Backups;
 import io.ashlar.ops.cluster.Progress;
 import io.ashlar.ops.kubernetes.service.ClusterCalls;
 import io.ashlar.ops.volume.UndoOptions;
+import io.ashlar.ops.volume.VolumeCreation;
 import io.ashlar.ops.volume.VolumeDeletion;
 import io.ashlar.ops.volume.VolumeRewrite;
 import io.ashlar.ops.work.Task;
@@ -358,7 +359,7 @@ public final class Restores implements AutoCloseable {
                             request.settings(),
                             request.encrypted() || backup.encrypted()
                                     ? Optional.of(newKey.get())
-                                    : Optional.empty(),
+                                    : VolumeCreation.clusterKey(cluster, false),
                             Optional.empty(),
                             Map.of(
                                     CLAIM_LABEL,

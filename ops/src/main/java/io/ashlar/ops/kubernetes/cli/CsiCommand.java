@@ -2,6 +2,7 @@ package io.ashlar.ops.kubernetes.cli;
 
 import static io.ashlar.common.error.StorageException.invalid;
 
+import io.ashlar.common.config.ProcessRole;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.ops.cli.session.Session;
@@ -146,7 +147,9 @@ public final class CsiCommand implements Runnable {
                 new Driver.NodeOptions(
                         node.orElse(""), zone, way, maxVolumes, stateDirectory, cgroupRoot);
         Supplier<MasterKeys> keys = () -> masterKey.map(MasterKeys::open).orElse(MasterKeys.NONE);
-        try (MetadataClient metadata = session.lazyClient()) {
+        try (MetadataClient metadata =
+                session.lazyClient(
+                        mode == Mode.NODE ? ProcessRole.CSI_NODE : ProcessRole.CSI_CONTROLLER)) {
             ClusterCalls cluster = new ClusterCalls(metadata, session::tls);
             Driver driver = Driver.start(cluster, keys, mode, topology, options, resolved);
             driver.listen(socket);

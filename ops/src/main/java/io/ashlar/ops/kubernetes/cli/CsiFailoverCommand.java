@@ -1,5 +1,6 @@
 package io.ashlar.ops.kubernetes.cli;
 
+import io.ashlar.common.config.ProcessRole;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.MetadataClient;
@@ -51,7 +52,7 @@ public final class CsiFailoverCommand implements Runnable {
         }
         ServiceAccount pod = new ServiceAccount(account);
         ShareStore shares = new ShareStore(pod.server(System.getenv()), pod.namespace());
-        try (MetadataClient metadata = session.lazyClient()) {
+        try (MetadataClient metadata = session.lazyClient(ProcessRole.CSI_CONTROLLER)) {
             Failover failover = new Failover(metadata, shares, maxLostPercent);
             Thread task = Thread.ofPlatform().daemon().name("failover").start(failover::repeat);
             Daemon.serve("Kubernetes failover", readyFile, task::interrupt);

@@ -23,6 +23,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.grpc.CallFailure;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -44,6 +45,7 @@ import io.ashlar.ops.kubernetes.service.Requests;
 import io.ashlar.ops.kubernetes.service.Sharing;
 import io.ashlar.ops.kubernetes.service.Zones;
 import io.ashlar.ops.machine.FreeCapacity;
+import io.ashlar.ops.volume.ClusterEncryption;
 import io.ashlar.ops.volume.VolumeCreation;
 import io.ashlar.ops.volume.VolumeDeletion;
 import io.ashlar.ops.volume.VolumeGrowth;
@@ -168,7 +170,7 @@ public record Volumes(
         if (source.isEmpty()) {
             long size = Sizes.of(wanted);
             VolumePolicy keyed =
-                    given.encrypted() ? policy.withKey(Optional.of(newKey(keys))) : policy;
+                    given.encrypted() ? policy.withKey(Optional.of(newKey(cluster, keys))) : policy;
             return new VolumeCreation(cluster, given.settings(), Map.of())
                     .create(name, size, 0, keyed);
         }
@@ -198,12 +200,19 @@ public record Volumes(
     /**
      * Reads the master keys for each new key, so that a repaired or rotated file needs no restart.
      */
-    public static WrappedKey newKey(Supplier<MasterKeys> keys) {
+    public static WrappedKey newKey(MetadataClient cluster, Supplier<MasterKeys> keys) {
         try {
-            return keys.get().wrap(VolumeKey.random());
+            MasterKeys file = keys.get();
+            Optional<WrappedKey> ofCluster =
+                    file.all().isEmpty()
+                            ? VolumeCreation.clusterKey(cluster, true)
+                            : Optional.empty();
+            return ofCluster.orElseGet(() -> file.wrap(VolumeKey.random()));
         } catch (StorageException e) {
             throw new StorageException(
-                    ErrorCode.LOCKED, "cannot create an encrypted volume: " + e.getMessage(), e);
+                    e.code() == ErrorCode.UNAVAILABLE ? e.code() : ErrorCode.LOCKED,
+                    "cannot create an encrypted volume: " + e.getMessage(),
+                    e);
         }
     }
 
@@ -231,7 +240,8 @@ public record Volumes(
                             .formatted(from, new ByteSize(row.sizeBytes())));
         }
         if (StorageClass.of(wanted).encrypted()
-                && cluster.volumeOrRetained(from.volume()).volume().policy().key().isEmpty()) {
+                && cluster.volumeOrRetained(from.volume()).volume().policy().key().isEmpty()
+                && !ClusterEncryption.state(cluster).required()) {
             throw Requests.invalid(
                     "'%s' is not encrypted, so its clone cannot be encrypted".formatted(from));
         }

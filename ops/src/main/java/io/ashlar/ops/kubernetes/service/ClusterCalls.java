@@ -10,7 +10,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.SnapshotPages;
-import io.ashlar.metadata.model.CoordinatorChoice;
 import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.attach.ClientMachine;
 import io.ashlar.ops.attach.NbdConnector;
@@ -116,7 +115,6 @@ public record ClusterCalls(MetadataClient metadata, Supplier<Optional<TlsFiles>>
     }
 
     private List<HostPort> addresses(String volume, ClientMachine client) {
-        return Addresses.of(
-                CoordinatorChoice.of(volume(volume)), listServers().servers(), client::runs);
+        return Addresses.forOwner(volume(volume), listServers().servers(), client::runs);
     }
 }

@@ -67,8 +67,8 @@ public final class ClusterRoutes {
 
     record Token(
             String name,
-            @JsonPropertyDescription("`viewer`, `volumes` or `admin`.")
-                    @TextForm(values = {"viewer", "volumes", "admin"})
+            @JsonPropertyDescription("`viewer`, `volumes`, `operator` or `admin`.")
+                    @TextForm(values = {"viewer", "volumes", "operator", "admin"})
                     String role,
             @JsonPropertyDescription("The token sees only volumes whose names start with this.")
                     String prefix,

@@ -1,6 +1,7 @@
 package io.ashlar.ops.machine.api;
 
 import static io.ashlar.ops.api.route.Access.CHANGE_CLUSTER;
+import static io.ashlar.ops.api.route.Access.OPERATE;
 import static io.ashlar.ops.api.route.Access.READ_CLUSTER;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
@@ -92,20 +93,20 @@ public record ServerRoutes(JobRunner jobs, Supplier<List<PeerState>> peers) {
                 Route.of(
                                 "PUT " + SERVER + "/drain",
                                 "drainServer",
-                                CHANGE_CLUSTER,
+                                OPERATE,
                                 "Starts or stops moving all mirrors off a server.")
                         .with(FORCE)
                         .answers(200, Drain.class, Server.class, ServerRoutes::drain),
                 Route.of(
                                 "POST " + SERVER + "/maintenance/enter",
                                 "enterMaintenance",
-                                CHANGE_CLUSTER,
+                                OPERATE,
                                 "Puts a server into maintenance mode. The job succeeds when the server can be stopped.")
                         .answers(202, MaintenanceEntry.class, Job.class, this::enter),
                 Route.of(
                                 "POST " + SERVER + "/maintenance/exit",
                                 "exitMaintenance",
-                                CHANGE_CLUSTER,
+                                OPERATE,
                                 "Ends a server's maintenance mode when it is back. The job succeeds when its mirrors are in sync.")
                         .answers(202, MaintenanceExit.class, Job.class, this::exit),
                 Route.of(
@@ -118,13 +119,13 @@ public record ServerRoutes(JobRunner jobs, Supplier<List<PeerState>> peers) {
                 Route.of(
                                 "PUT " + DEVICE + "/drain",
                                 "drainDevice",
-                                CHANGE_CLUSTER,
+                                OPERATE,
                                 "Starts or stops moving all mirrors off a device.")
                         .answers(200, Drain.class, Server.class, ServerRoutes::drainDevice),
                 Route.of(
                                 "PUT " + DEVICE + "/class",
                                 "setDeviceClass",
-                                CHANGE_CLUSTER,
+                                OPERATE,
                                 "Changes the class of a device.")
                         .answers(200, NewDeviceClass.class, Server.class, ServerRoutes::setClass));
     }

@@ -16,6 +16,7 @@ import io.ashlar.ops.authority.AgentClient;
 import io.ashlar.ops.cli.session.BackgroundCommand;
 import io.ashlar.ops.cli.session.LongRunning;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.cluster.Audit;
 import io.ashlar.ops.machine.ClusterShutdown;
 import io.ashlar.ops.machine.ClusterUnits;
 import io.ashlar.ops.machine.RollingRestart;
@@ -109,6 +110,8 @@ public record ClusterCommands(Session session) {
         if (!force) {
             shutdown.requireIdle(session);
         }
+        // With --force, the group may be unable to record it.
+        session.recordIfPossible(new Audit("cluster.shutdown", "", force ? "force" : ""));
         ClusterAddresses known = ClusterAddresses.in(session.tlsDirectory().orElseThrow());
         List<HostPort> addresses =
                 Stream.of(known.api(), known.nbd(), known.metadata())

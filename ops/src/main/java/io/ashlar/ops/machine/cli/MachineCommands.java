@@ -23,6 +23,8 @@ import io.ashlar.ops.machine.MachinesReport;
 import io.ashlar.ops.machine.setup.MemberRemoval;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.Warning;
+import io.ashlar.ops.secret.KeyReplacement;
+import io.ashlar.ops.secret.KnownSecrets;
 import io.ashlar.ops.volume.HostRights;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -128,7 +130,18 @@ public record MachineCommands(Session session) {
                             names = "--force",
                             description =
                                     "Removes a member even if its server is in use, or has the last copy of a volume.")
-                    boolean force) {
+                    boolean force,
+            @Option(
+                            names = "--replace-secrets",
+                            description =
+                                    "Then replaces what the machine knew, as 'secret replace --known-by' does.")
+                    boolean replace) {
+        Optional<KeyReplacement> replacement =
+                replace
+                        ? Optional.of(
+                                new KeyReplacement(
+                                        session, KeyReplacement.Pace.DEFAULT, session::remark))
+                        : Optional.empty();
         MachineList list = Machines.list(session);
         Optional<MemberRemoval> member =
                 list.named(name)
@@ -140,7 +153,25 @@ public record MachineCommands(Session session) {
         MachineList rest = list.replacing(name, List.of());
         List<Warning> warnings = new ArrayList<>(announce(rest));
         member.flatMap(MemberRemoval::afterRevocation).ifPresent(warnings::add);
+        if (member.isPresent()) {
+            warnings.addAll(
+                    replacement
+                            .map(keys -> replaceSecrets(keys, name))
+                            .orElseGet(() -> List.of(KnownSecrets.hint(name))));
+        }
         session.print(new DoneReport("removed", name, warnings));
+    }
+
+    private List<Warning> replaceSecrets(KeyReplacement replacement, String name) {
+        try {
+            return KnownSecrets.replace(session, replacement, name);
+        } catch (StorageException e) {
+            throw new StorageException(
+                    e.code(),
+                    "%1$s was removed, but 'ashlar secret replace --known-by %1$s' has failed: %2$s"
+                            .formatted(name, e.getMessage()),
+                    e);
+        }
     }
 
     /** Makes the members apply a change now, and warns of each that has not confirmed it. */

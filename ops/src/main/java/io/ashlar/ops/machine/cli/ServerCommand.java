@@ -212,7 +212,7 @@ public final class ServerCommand implements Runnable, CheckedOptions {
             paramLabel = "SIZE",
             description =
                     "The off-heap memory in which all devices together keep the locations of blocks whose maps"
-                            + " are not cached. They need 1.7KiB for each 1MiB of data; 0 keeps none"
+                            + " are not cached. They need 2KiB for each 1MiB of data; 0 keeps none"
                             + " (default: up to 3/16 of the memory, or 0 with --map-memory).")
     private Optional<ByteSize> locationMemory = Optional.empty();
 

@@ -14,9 +14,9 @@ import java.util.Optional;
  * The members of the metadata group, as {@code id@host:port}, or as an address if the leader knows
  * no id.
  */
-record GroupPeers(List<String> names) {
+public record GroupPeers(List<String> names) {
 
-    static GroupPeers read(MetadataClient metadata) {
+    public static GroupPeers read(MetadataClient metadata) {
         return new GroupPeers(metadata.peers());
     }
 
@@ -39,7 +39,7 @@ record GroupPeers(List<String> names) {
      * Returns the peers that a member's revocation would cut off. In an adopted cluster, their ids
      * need not be the machines' names, so the id decides only if the address does not.
      */
-    List<HostPort> on(String machine, List<Machine> members) {
+    public List<HostPort> on(String machine, List<Machine> members) {
         return addresses().stream()
                 .filter(peer ->
                         onlyMemberAt(peer, members)

@@ -9,6 +9,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Hold;
 import io.ashlar.metadata.model.KeptPoint;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.cluster.Audit;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.snapshot.HoldsReport;
 import java.util.List;
@@ -66,6 +67,7 @@ public record HoldCommands(Session session) {
                     "the snapshot is still needed by %s: add --force to release it anyway"
                             .formatted(hold.owner()));
         }
+        new Audit("hold.release", hold.snapshot(), "owner=" + hold.owner()).record(session);
         // The named hold goes last, so that an interrupted command can be repeated.
         String key = KeptPoint.keyOf(id, hold.snapshot());
         for (Hold other : holds) {

@@ -298,7 +298,7 @@ public record VolumeRoutes(ApiSettings settings, JobRunner jobs) {
         String name = call.volume(wanted.name);
         VolumePolicy policy =
                 VolumeSettings.DEFAULT_POLICY.withKey(
-                        settings.newKey(wanted.encrypted.orElse(false)));
+                        settings.newKey(call.cluster(), wanted.encrypted.orElse(false)));
         return Volume.created(
                 new VolumeCreation(
                                 call.cluster(),

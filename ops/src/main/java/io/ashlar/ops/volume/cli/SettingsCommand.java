@@ -11,6 +11,7 @@ import io.ashlar.metadata.api.Command.SwitchBalancer;
 import io.ashlar.metadata.api.Query.ShowStatus;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeletionSettings;
+import io.ashlar.metadata.model.EncryptionRow;
 import io.ashlar.ops.cli.session.OnOff;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cluster.Arguments;
@@ -18,6 +19,7 @@ import io.ashlar.ops.health.SettingsReport;
 import io.ashlar.ops.health.StatusReport;
 import io.ashlar.ops.machine.BalanceSummary;
 import io.ashlar.ops.report.DoneReport;
+import io.ashlar.ops.volume.ClusterEncryption;
 import io.ashlar.ops.volume.RecoverableVolumes;
 import java.time.Duration;
 import java.util.List;
@@ -73,6 +75,12 @@ public final class SettingsCommand implements Runnable {
                     "Whether deleted volumes may be purged early, and a replica's earlier points and scheduled snapshots deleted, to relieve a nearly full device (default: off in a new cluster).")
     private Optional<OnOff> deleteSnapshotsForSpace = Optional.empty();
 
+    @Option(
+            names = "--encryption",
+            paramLabel = "on|off",
+            description = "Whether every new volume is encrypted (default: off in a new cluster).")
+    private Optional<OnOff> encryption = Optional.empty();
+
     public SettingsCommand(Session session) {
         this.session = session;
     }
@@ -81,15 +89,21 @@ public final class SettingsCommand implements Runnable {
     public void run() {
         Answer.Status now = session.ask(new ShowStatus(), Answer.Status.class);
         boolean deletion = undeletePeriod.isPresent() || deleteSnapshotsForSpace.isPresent();
-        if (copyBudget.isEmpty() && repairAfter.isEmpty() && balancer.isEmpty() && !deletion) {
+        if (copyBudget.isEmpty()
+                && repairAfter.isEmpty()
+                && balancer.isEmpty()
+                && encryption.isEmpty()
+                && !deletion) {
             session.print(
                     SettingsReport.of(
                             StatusReport.of(now, List.of(), BalanceSummary.ask(session)),
-                            new RecoverableVolumes(session).settings()));
+                            new RecoverableVolumes(session).settings(),
+                            ClusterEncryption.state(session).required()));
             return;
         }
         ClusterSettings next = changed(now.settings());
-        // These two come first, because they are refused during an upgrade.
+        // These three come first, because they are refused during an upgrade.
+        encryption.ifPresent(this::encrypt);
         if (deletion) {
             session.submit(
                     new ConfigureDeletion(changed(new RecoverableVolumes(session).settings())),
@@ -101,6 +115,15 @@ public final class SettingsCommand implements Runnable {
             session.submit(new Configure(next), Answer.Done.class);
         }
         session.print(new DoneReport("changed", "settings"));
+    }
+
+    private void encrypt(OnOff value) {
+        new ClusterEncryption(session).require(value == OnOff.ON);
+        if (value == OnOff.ON
+                && ClusterEncryption.state(session).kit() != EncryptionRow.Kit.CONFIRMED) {
+            session.remark(
+                    "Without the master key, the data is lost. Save it now: ashlar encryption kit FILE");
+        }
     }
 
     private ClusterSettings changed(ClusterSettings now) {

@@ -18,6 +18,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.api.VolumeSelection;
+import io.ashlar.metadata.model.EncryptionRow;
 import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.RecoverableVolume;
 import io.ashlar.metadata.model.RewriteRow;
@@ -46,6 +47,7 @@ import io.ashlar.ops.report.Times;
 import io.ashlar.ops.snapshot.LabelledSnapshots;
 import io.ashlar.ops.snapshot.StableRead;
 import io.ashlar.ops.volume.ClientReconnect;
+import io.ashlar.ops.volume.ClusterEncryption;
 import io.ashlar.ops.volume.CopyWarnings;
 import io.ashlar.ops.volume.DeletedSnapshots;
 import io.ashlar.ops.volume.EtagReport;
@@ -417,7 +419,10 @@ public record VolumeCommands(Session session) {
         MasterKeys keys = MasterKeys.open(masterKey);
 
         KeyRewrap rewrapping = new KeyRewrap(session, keys);
-        List<String> done = name.map(rewrapping::one).orElseGet(rewrapping::all);
+        EncryptionRow own = ClusterEncryption.state(session);
+        List<String> done =
+                name.map(rewrapping::one)
+                        .orElseGet(() -> rewrapping.all(master -> own.find(master).isEmpty()));
         session.print(new RekeyReport(keys.current().name(), done));
     }
 

@@ -95,7 +95,10 @@ final class InheritedExport {
                                     image,
                                     at,
                                     end,
-                                    cipher,
+                                    // An encrypted clone can have a parent that is not.
+                                    from.mirror().label().key().isPresent()
+                                            ? cipher
+                                            : BlockCipher.NONE,
                                     firstBlock));
             label = from.mirror().label();
         }

@@ -46,7 +46,7 @@ export function cancelButton({ id, kind, state, volume }) {
     if (REWRITES.includes(kind) && !confirm(question)) return;
     send('POST', `jobs/${id}/cancel`).then(invalidate, (failure) => announce(sentence(failure.message), true));
   };
-  return state === 'running' && may(volume ? 'volumes' : 'admin') && element('button', { type: 'button', 'data-key': id, onclick }, 'Cancel');
+  return state === 'running' && may(volume ? 'volumes' : 'operator') && element('button', { type: 'button', 'data-key': id, onclick }, 'Cancel');
 }
 
 /** Shows a job, and resolves when it has ended. */

@@ -6,7 +6,7 @@ import { anonymous, secret, signOut } from './session.js';
 
 export const PAGE = 50;
 const API = anonymous ? 'v1/' : '../v1/';
-const ROLES = ['viewer', 'volumes', 'admin'];
+const ROLES = ['viewer', 'volumes', 'operator', 'admin'];
 
 /** A costly answer is reused for this many times as long as it took, up to a limit. */
 const REUSE_FACTOR = 100;

@@ -13,7 +13,7 @@ import { moment, sentence } from '../words.js';
 import { address } from './address.js';
 import { get, invalidate, loadToken, token } from './api.js';
 import { backups, backupSummary } from './pages/backups.js';
-import { events, jobs, recentEvents } from './pages/history.js';
+import { audit, events, jobs, recentEvents } from './pages/history.js';
 import { overview } from './pages/overview.js';
 import { replication } from './pages/replication.js';
 import { servers } from './pages/servers.js';
@@ -25,7 +25,7 @@ import { asOf, quiet } from './widgets.js';
 
 const POLL_MILLIS = 3000;
 const SLOW_MILLIS = 2500;
-const PAGES = { overview, volumes, volume, servers, ...(anonymous ? { backups: backupSummary, events: recentEvents } : { backups, replication, jobs, events }) };
+const PAGES = { overview, volumes, volume, servers, ...(anonymous ? { backups: backupSummary, events: recentEvents } : { backups, replication, jobs, events, audit }) };
 
 const part = (id) => document.getElementById(id);
 const charts = rateCharts();
@@ -42,7 +42,7 @@ function draw() {
   const { title, urgency = '', actions, above, rates, below } = build();
   const current = address().page?.replace(/^volume$/, 'volumes');
   document.title = `${title} · Ashlar`;
-  patch(part('pages'), Object.keys(PAGES).filter((name) => name !== 'volume' && !(name === 'servers' && token?.prefix))
+  patch(part('pages'), Object.keys(PAGES).filter((name) => name !== 'volume' && !(['servers', 'audit'].includes(name) && token?.prefix))
     .map((name) => element('a', { href: `#${name}`, 'aria-current': name === current && 'page' }, sentence(name))));
   patch(part('identity'), anonymous ? 'Read-only' : token && `${token.name} (${token.role})`);
   patch(part('title'), title);

@@ -44,7 +44,7 @@ class RunningJobTest {
     RunningJobTest() {
         catalog.token("t", Role.ADMIN, "", Quota.NONE);
         TokenRow token = catalog.tables().tokens().rows().getFirst();
-        caller = new TokenClient(catalog, Optional.empty(), token);
+        caller = new TokenClient(catalog, Optional.empty(), token, "");
     }
 
     private RunningJob start() {

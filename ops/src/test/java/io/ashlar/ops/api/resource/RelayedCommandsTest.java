@@ -28,6 +28,7 @@ class RelayedCommandsTest {
             FireSchedule FormCluster GiveUpSnapshot HoldSnapshot MatchVolumes
             MoveMirrors OnBehalf OriginCopied OverrideInSync PlanMirrors
             RecordBackup RecordFlushes RecordFreeze RecordIdle RecordIdleExtents RecordPeerSettings
+            RecordAction RecordAudit ConfigureEncryption
             RecordRequest RecordTrimmed RegisterRunner RegisterServer ReleaseHold ReleaseLease
             RelistMirror RemoveDevice RemoveMachine RemoveRemote RemoveRunner RemoveServer
             RemoveStore ReportCertificates ReportDevice ReportPeriod ReportRemote ReportRollback
@@ -37,7 +38,7 @@ class RelayedCommandsTest {
             UpdateRewrite
             RenewToken ConfirmHostKey CreateHostKey RemoveHostKey RotateHostKey
             ChangeVerification
-            AddReceiver RecordDelivery RemoveReceiver TestReceiver
+            ReplaceKeys Reseal AddReceiver RecordDelivery RemoveReceiver TestReceiver
             AbandonSource ChangeSource ClaimSource CreateFromSource RemoveSource ReportSource
             """;
 

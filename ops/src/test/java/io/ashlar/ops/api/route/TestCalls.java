@@ -11,10 +11,10 @@ public final class TestCalls {
     private TestCalls() {}
 
     public static Call anonymous(MetadataClient group) {
-        TokenClient client = new TokenClient(group, Optional.empty(), Caller.ANONYMOUS);
+        TokenClient client = new TokenClient(group, Optional.empty(), Caller.ANONYMOUS, "");
         return new Call(
                 new Caller(Caller.ANONYMOUS, client, () -> true),
-                new Request("POST", "/", Map.of(), Map.of(), ByteBuffer.allocate(0)),
+                new Request("POST", "/", Map.of(), Map.of(), ByteBuffer.allocate(0), ""),
                 "test",
                 Map.of(),
                 Optional.empty(),

@@ -17,13 +17,16 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleSettings;
+import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.ops.backup.store.BackupKey;
 import io.ashlar.ops.backup.store.BackupOwner;
 import io.ashlar.ops.backup.store.Backups;
+import io.ashlar.ops.backup.store.NamedStores;
 import io.ashlar.ops.backup.store.RecoveryKit;
 import io.ashlar.ops.backup.store.SampleBackups;
 import io.ashlar.ops.backup.store.StoreDefinition;
 import io.ashlar.ops.cli.CommandRunner;
+import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.json.Json;
 import io.ashlar.ops.testing.FaultyClient;
 import io.ashlar.ops.testing.MemoryCluster;
@@ -32,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.cert.Certificate;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -117,6 +121,21 @@ class StoreCliTest extends CommandRunner {
         connectTo(MemoryCluster.withTwoVolumes());
         succeeds("store add renamed --kit " + kit + " --save-kit " + kit + "3");
         assertTrue(listsTheKit());
+    }
+
+    @Test
+    void aKeyKeepsItsAgeWhenTheStoreIsChanged() {
+        succeeds(add);
+        StoreRow added = new NamedStores(ClusterAccess.over(cluster, Optional::empty)).row("main");
+        assertTrue(added.keySetMillis() > 0);
+        assertEquals(0, added.credentialsSetMillis());
+
+        cluster.pass(Duration.ofSeconds(1));
+        succeeds(add);
+        succeeds("store confirm main");
+        succeeds("store set main --save-kit " + kit);
+        assertEquals(
+                added, new NamedStores(ClusterAccess.over(cluster, Optional::empty)).row("main"));
     }
 
     @Test

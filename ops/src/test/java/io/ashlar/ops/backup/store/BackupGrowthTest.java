@@ -3,6 +3,7 @@ package io.ashlar.ops.backup.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -36,9 +37,14 @@ class BackupGrowthTest {
         IntStream.range(0, PARTS_OF_16_TIB).forEach(part -> map.parts().put(part, PART));
         try (NewPacks packs = new NewPacks(model.volumeStore())) {
             Checkpoints checkpoints = new Checkpoints(model.volumeStore(), packs, List.of());
-            assertEquals(
-                    4,
-                    IntStream.range(0, 4096).filter(_ -> checkpoints.isDueAfterPack(map)).count());
+            PackForm.Frame fillsAPack =
+                    new PackForm.Frame(0, ByteBuffer.allocate(ModelBackups.PACK_BYTES));
+            int due = 0;
+            for (int pack = 0; pack < 4096; pack++) {
+                packs.data(fillsAPack);
+                due += checkpoints.isDue(map) ? 1 : 0;
+            }
+            assertEquals(4, due);
         }
     }
 

@@ -242,7 +242,8 @@ class BackupPromisesTest {
                                     store,
                                     ModelBackups.ANONYMOUS,
                                     _ -> {},
-                                    ""));
+                                    "",
+                                    Optional.empty()));
             Random random = new Random(5);
             for (int day = 0; day < 30; day++) {
                 model.volume

@@ -85,7 +85,8 @@ class HoldsTest {
                         store,
                         ModelBackups.ANONYMOUS,
                         warnings,
-                        ""));
+                        "",
+                        Optional.empty()));
     }
 
     private static void assertContains(String part, String text) {

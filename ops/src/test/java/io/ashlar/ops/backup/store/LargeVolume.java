@@ -12,8 +12,10 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.SnapshotRow;
+import java.io.IOException;
 import java.io.Reader;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -24,8 +26,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * A process that creates, verifies, restores and prunes backups with as many parts and packs as a
- * full volume has, but with few blocks in each: four packs for each part of 128 MiB.
+ * A process that creates, verifies, restores, copies and prunes backups with as many parts and
+ * packs as a full volume has, but with few blocks in each: four packs for each part of 128 MiB.
  */
 final class LargeVolume implements BackupSource {
     /** What each backup writes in every part. The last one trims all but {@link #SURVIVOR}. */
@@ -43,7 +45,7 @@ final class LargeVolume implements BackupSource {
     }
 
     /** The arguments are a directory, and the volume's size in GiB. */
-    public static void main(String[] args) throws RocksDBException {
+    public static void main(String[] args) throws IOException, RocksDBException {
         RocksDB.loadLibrary();
         int parts = Integer.parseInt(args[1]) * 8;
         Environment environment =
@@ -53,7 +55,8 @@ final class LargeVolume implements BackupSource {
                         InstantSource.system(),
                         ModelBackups.ANONYMOUS,
                         System.out::println,
-                        "");
+                        "",
+                        Optional.empty());
         try (Backups backups =
                 new Backups(
                         new OffHeapStore(Path.of(args[0])),
@@ -70,6 +73,17 @@ final class LargeVolume implements BackupSource {
                             .flatMap(checked -> checked.damage().stream())
                             .toList());
             assertEquals(7L * parts, restoredBlocks(backups, all.get(CHANGES.size() - 1)));
+            try (Backups target =
+                    new Backups(
+                            new OffHeapStore(Files.createDirectory(Path.of(args[0], "copy"))),
+                            Optional.empty(),
+                            new PlainCompression(),
+                            environment)) {
+                assertEquals(all.size(), StoreCopyTest.copy(backups, target).copied().size());
+                assertEquals(
+                        7L * parts,
+                        restoredBlocks(target, target.find(ModelVolume.NAME, Optional.of("b3"))));
+            }
             assertEquals(CHANGES.size(), prune(backups, ModelVolume.NAME, 1).deleted().size());
             Backup repacked = backups.find(ModelVolume.NAME, Optional.empty());
             assertNotEquals(all.getLast().map(), repacked.map());

@@ -38,7 +38,7 @@ final class ModelBackups {
     final List<String> warnings = new CopyOnWriteArrayList<>();
 
     /** The source of every backup that was begun, by the backup's name. */
-    private final Map<String, ModelVolume.Snapshot> sources = new ConcurrentHashMap<>();
+    private final Map<String, ModelVolume.Snapshot> sources;
 
     private final Optional<BackupKey> key;
 
@@ -47,19 +47,27 @@ final class ModelBackups {
     }
 
     ModelBackups(Optional<BackupKey> key) {
-        this(new MemoryStore(), new ModelVolume(), key);
+        this(new MemoryStore(), new ModelVolume(), key, new ConcurrentHashMap<>());
     }
 
-    private ModelBackups(MemoryStore store, ModelVolume volume, Optional<BackupKey> key) {
+    private ModelBackups(
+            MemoryStore store,
+            ModelVolume volume,
+            Optional<BackupKey> key,
+            Map<String, ModelVolume.Snapshot> sources) {
+        this.sources = sources;
         this.store = store;
         this.volume = volume;
         this.key = key;
     }
 
+    /** Returns an empty store for copies of this one's backups. It knows their content. */
+    ModelBackups target(Optional<BackupKey> other) {
+        return new ModelBackups(new MemoryStore(), volume, other, sources);
+    }
+
     ModelBackups copy() {
-        ModelBackups copy = new ModelBackups(store.copy(), volume.copy(), key);
-        copy.sources.putAll(sources);
-        return copy;
+        return new ModelBackups(store.copy(), volume.copy(), key, new ConcurrentHashMap<>(sources));
     }
 
     Backups backups() {
@@ -71,7 +79,13 @@ final class ModelBackups {
         return backups(
                 view,
                 new Environment(
-                        PACK_BYTES, InlineExecutor::new, store, ANONYMOUS, warnings::add, ""));
+                        PACK_BYTES,
+                        InlineExecutor::new,
+                        store,
+                        ANONYMOUS,
+                        warnings::add,
+                        "",
+                        Optional.empty()));
     }
 
     Backups backups(ObjectStore view, Environment environment) {
@@ -197,7 +211,13 @@ final class ModelBackups {
                 key,
                 new PlainCompression(),
                 new Environment(
-                        PACK_BYTES, InlineExecutor::new, store, ANONYMOUS, warnings::add, ""));
+                        PACK_BYTES,
+                        InlineExecutor::new,
+                        store,
+                        ANONYMOUS,
+                        warnings::add,
+                        "",
+                        Optional.empty()));
     }
 
     ObjectStore readOnly() {

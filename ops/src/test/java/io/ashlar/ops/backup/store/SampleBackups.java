@@ -79,6 +79,15 @@ public final class SampleBackups {
         backups.create(model.write(0, 0, 1).snapshot(Instant.now()), name, true, _ -> {});
     }
 
+    /** Stores a backup of the volume "db" with this id, and returns it. */
+    public static Backup addOf(Backups backups, ClusterId cluster, long id) {
+        return backups.create(
+                new ModelVolume(cluster, id).write(0, 0, 1).snapshot(Instant.now()),
+                "monday",
+                true,
+                _ -> {});
+    }
+
     /** Stores one backup of the volume "db" for this cluster and owner. */
     public static void createOwned(Path store, ClusterId cluster, BackupOwner owner, String name) {
         ModelVolume.Snapshot snapshot =

@@ -154,7 +154,8 @@ class VolumeLockTest {
                 "db",
                 Optional.empty(),
                 new PlainCompression(),
-                new Environment(1, InlineExecutor::new, clock, owner, _ -> {}, ""));
+                new Environment(
+                        1, InlineExecutor::new, clock, owner, _ -> {}, "", Optional.empty()));
     }
 
     @Test

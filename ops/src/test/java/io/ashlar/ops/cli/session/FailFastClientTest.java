@@ -31,7 +31,7 @@ class FailFastClientTest {
         PeerSurvey survey =
                 new MetadataGroup(List.of(new HostPort("127.0.0.1", 1)), Optional.empty()).survey();
 
-        try (MetadataClient client = new FailFastClient(old, survey)) {
+        try (MetadataClient client = new FailFastClient(old, () -> survey)) {
             assertFails(
                     "upgrade the cluster to 0.3.0 first",
                     () -> client.submit(new Command.SwitchBalancer(false)));
@@ -51,7 +51,7 @@ class FailFastClientTest {
         FaultyClient slow = new FaultyClient();
         slow.on(Object.class).hang();
         try (ServerSocket _ = new ServerSocket(port, 50, loopback);
-                MetadataClient client = new FailFastClient(slow, atStart)) {
+                MetadataClient client = new FailFastClient(slow, atStart::again)) {
             assertFails(peer + " (connected, but silent", () -> client.ask(new Query.ShowStatus()));
         }
     }

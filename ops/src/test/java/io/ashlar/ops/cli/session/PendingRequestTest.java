@@ -25,11 +25,12 @@ class PendingRequestTest {
             closedPort = new HostPort("127.0.0.1", closed.getLocalPort());
         }
         PeerSurvey survey = new MetadataGroup(List.of(closedPort), Optional.empty()).survey();
-        PendingRequest<Answer> request = new PendingRequest<>(new PeerProbes(survey), answer::join);
+        PendingRequest<Answer> request =
+                new PendingRequest<>(new PeerProbes(survey::again), answer::join);
         var _ = survey.over().join(); // no peer is reachable
         CompletableFuture<Answer> got =
                 CompletableFuture.supplyAsync(request::answerAllowingStartup);
-        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS)
+        CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS)
                 .execute(() -> answer.complete(new Answer.Done()));
         assertEquals(new Answer.Done(), got.join());
     }

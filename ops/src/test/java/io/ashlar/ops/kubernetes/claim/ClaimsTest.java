@@ -89,7 +89,9 @@ class ClaimsTest {
     private final OperationLocks locks = new OperationLocks();
     private final Restores restores =
             new Restores(
-                    cluster, () -> Volumes.newKey(() -> MasterKeys.NONE), Duration.ofMinutes(1));
+                    cluster,
+                    () -> Volumes.newKey(cluster, () -> MasterKeys.NONE),
+                    Duration.ofMinutes(1));
     private final EarlierBackups earlier = new EarlierBackups(cluster, Duration.ofMinutes(1));
     private final Path account;
     private final FakeApiServer api;

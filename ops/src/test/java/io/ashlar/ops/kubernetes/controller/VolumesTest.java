@@ -12,6 +12,7 @@ import csi.v1.Csi.CreateVolumeRequest;
 import csi.v1.Csi.ListSnapshotsRequest;
 import csi.v1.Csi.ListSnapshotsResponse;
 import csi.v1.Csi.VolumeContentSource;
+import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
@@ -57,7 +58,10 @@ class VolumesTest {
         catalog.on(Command.PlanSnapshots.class)
                 .after((_, answer) -> take((Answer.Snapshots) answer));
         Restores restores =
-                new Restores(cluster, () -> Volumes.newKey(() -> MasterKeys.NONE), Duration.ZERO);
+                new Restores(
+                        cluster,
+                        () -> Volumes.newKey(cluster, () -> MasterKeys.NONE),
+                        Duration.ZERO);
         Claims claims =
                 new Claims(
                         cluster,
@@ -110,6 +114,18 @@ class VolumesTest {
         assertEquals(Optional.empty(), cluster.volume("claim").volume().origin());
 
         assertAcceptsOnly("claim", source);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"true", "false"})
+    void everyClaimFollowsTheEncryptionSettingWithoutAKeyFile(String encrypted) {
+        MasterId master = catalog.requireEncryption();
+        for (String source : SOURCES) {
+            String name = "claim-" + SOURCES.indexOf(source);
+            create(name, source, Map.of("mirrors", "1", "encrypted", encrypted));
+            create(name, source, Map.of("mirrors", "1", "encrypted", encrypted));
+            assertEquals(master, catalog.masterKeyOf(name));
+        }
     }
 
     @Test
@@ -196,12 +212,15 @@ class VolumesTest {
     }
 
     private void create(String name, String id) {
+        create(name, id, Map.of("mirrors", "1"));
+    }
+
+    private void create(String name, String id, Map<String, String> parameters) {
         VolumeContentSource source =
                 id.contains("@") ? CsiRequests.ofSnapshot(id) : CsiRequests.ofVolume(id);
         Optional<VolumeContentSource> content =
                 id.isEmpty() ? Optional.empty() : Optional.of(source);
-        CreateVolumeRequest request =
-                CsiRequests.create(name, 1 << 30, Map.of("mirrors", "1"), content);
+        CreateVolumeRequest request = CsiRequests.create(name, 1 << 30, parameters, content);
         CsiRequests.call(methods, "csi.v1.Controller/CreateVolume", request.toByteArray());
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.config.ShellWord;
+import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.model.BackupTask;
@@ -25,6 +26,7 @@ import io.ashlar.ops.cli.Remedies;
 import io.ashlar.ops.health.Overview;
 import io.ashlar.ops.host.cli.HostRemediesTest;
 import io.ashlar.ops.replication.cli.ReplicationRemediesTest;
+import io.ashlar.ops.testing.SealedTls;
 import io.ashlar.ops.volume.cli.VolumeRemediesTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -119,6 +121,33 @@ class ClusterRemediesTest extends Remedies {
                 .perform("label (backup=none)", label -> ashlar("volume label db " + label))
                 .assertGone();
         finding("status", "the recovery kit of store 'main'").run("store confirm").assertGone();
+    }
+
+    @Test
+    @Covers(problems = {ProblemKind.MASTER_KEY_UNSAVED, ProblemKind.NOT_ENCRYPTED})
+    void theStepsAfterEncryptionWasTurnedOnAreListed(@TempDir Path directory) throws IOException {
+        SealedTls.create(directory.resolve("tls"));
+        environment.put("ASHLAR_TLS", directory.resolve("tls").toString());
+        Path file =
+                Files.writeString(
+                        Files.createTempFile(directory, "", ""), "2026 " + "ab".repeat(32));
+        site.changeAll(server -> server.keys.add(MasterKeys.open(file).current()));
+        create("db", 3);
+        ashlar("encryption import " + file);
+        assertContains(ashlar("settings --encryption on"), "ashlar encryption kit FILE");
+        assertContains(ashlar("settings"), "new volumes on");
+        assertHealthy();
+        finding("status", "no confirmed recovery kit")
+                .perform(
+                        "ashlar (encryption \\w+) FILE",
+                        command -> ashlar(command + " " + directory.resolve("kit")))
+                .assertGone();
+
+        Advice unencrypted = finding("status", "1 volume is from before");
+        assertTrue(ashlar(unencrypted.command("encryption show")).strip().endsWith("\ndb"), out);
+        ashlar("volume clone db db2");
+        ashlar("volume delete db --purge --yes");
+        unencrypted.assertGone();
     }
 
     @Test

@@ -7,7 +7,7 @@ import { periodField } from './fields.js';
 export const drain = (draining, server, device) => ({
   label: draining ? 'Drain' : 'End drain',
   title: `${draining ? 'Drain' : 'End the drain of'} ${device ? `${device.path} of ` : ''}${server}`,
-  role: 'admin',
+  role: 'operator',
   note: draining ? 'Its mirrors move elsewhere, and it gets no new ones.' : 'It can get mirrors again.',
   outcome: draining ? 'started. The page of the servers shows its progress' : 'done',
   steps: () => [{
@@ -21,7 +21,7 @@ export const drain = (draining, server, device) => ({
 export const enterMaintenance = (server) => ({
   label: 'Enter maintenance',
   title: `Put ${server} into maintenance mode`,
-  role: 'admin',
+  role: 'operator',
   note: 'The server can be stopped when this has succeeded. Its mirrors are not rebuilt elsewhere meanwhile.',
   fields: [
     periodField('For', '1h'),
@@ -37,7 +37,7 @@ export const enterMaintenance = (server) => ({
 export const exitMaintenance = (server) => ({
   label: 'Exit maintenance',
   title: `End the maintenance of ${server}`,
-  role: 'admin',
+  role: 'operator',
   steps: () => [{ target: path`servers/${server}/maintenance/exit`, body: {}, command: ['server', 'maintenance', 'exit', server] }],
 });
 

@@ -1,4 +1,4 @@
-/** The pages of jobs and of events. */
+/** The pages of jobs, of events and of the audit log. */
 
 import { cancelButton, jobName, jobState } from '../activity.js';
 import { PAGE, clusterState, costly, get } from '../api.js';
@@ -19,7 +19,11 @@ export async function jobs({ query: { cursor } }) {
 }
 
 export function eventList(items) {
-  return list(items, [['Time', (event) => time(event.at), '.quiet.time'], ['Event', (event) => event.message, '.long']], 'No events');
+  return list(items, [
+    ['Time', (event) => time(event.at), '.quiet.time'],
+    ['Event', (event) => event.message, '.long'],
+    ['Actor', (event) => event.actor, '.quiet.wide'],
+  ], 'No events');
 }
 
 export async function recentEvents() {
@@ -27,11 +31,27 @@ export async function recentEvents() {
   return () => ({ title: 'Events', below: eventList(recent.events.toReversed()) });
 }
 
-export async function events({ query: { volume, cursor } }, later) {
-  const found = later(`events/${volume}`, costly('events', { newestFirst: true, volume, cursor, limit: PAGE }));
+export async function events({ query: { volume, actor, cursor } }, later) {
+  const found = later(`events/${volume}/${actor}`, costly('events', { newestFirst: true, volume, actor, cursor, limit: PAGE }));
   return () => ({
     title: 'Events',
-    actions: filter('volume', 'Name of a volume'),
+    actions: [filter('volume', 'Name of a volume'), filter('actor', 'Actor')],
     below: found((page) => [eventList(page.items), pager(page)]),
+  });
+}
+
+export async function audit({ query: { actor, subject, cursor } }, later) {
+  const found = later(`audit/${actor}/${subject}`, costly('audit', { actor, subject, cursor, limit: PAGE }));
+  return () => ({
+    title: 'Audit log',
+    actions: [filter('subject', 'Subject'), filter('actor', 'Actor')],
+    below: found((page) => [list(page.items, [
+      ['Time', (record) => time(record.at), '.quiet.time'],
+      ['Actor', (record) => record.actor],
+      ['Source', (record) => record.source, '.quiet.wide'],
+      ['Action', (record) => `${record.action} ${record.subject}`, '.long'],
+      ['Result', (record) => (record.count > 1 ? `${record.result} (${record.count} times)` : record.result)],
+      ['Detail', (record) => record.detail, '.quiet.wide.long'],
+    ], page.next ? 'No match among these records' : 'No records'), pager(page)]),
   });
 }

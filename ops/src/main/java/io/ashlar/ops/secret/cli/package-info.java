@@ -1,0 +1,5 @@
+/** The command {@code ashlar secret}. */
+@NullMarked
+package io.ashlar.ops.secret.cli;
+
+import org.jspecify.annotations.NullMarked;

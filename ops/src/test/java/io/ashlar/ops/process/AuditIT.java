@@ -1,0 +1,75 @@
+package io.ashlar.ops.process;
+
+import com.sun.net.httpserver.HttpServer;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.AuditEntry;
+import io.ashlar.metadata.model.AuditFilter;
+import io.ashlar.metadata.model.AuditRow;
+import io.ashlar.ops.cli.AuditedCommands;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks the audit records of the commands that need servers. */
+@Tag("long")
+@Tag("full")
+class AuditIT {
+
+    @TempDir Path scratch;
+    @AutoClose private final LocalCluster cluster = LocalCluster.start("audit");
+
+    @Test
+    void eachCommandLeavesItsRecords() throws IOException {
+        Files.createDirectory(scratch.resolve("main"));
+        Files.createDirectory(scratch.resolve("spare"));
+        Files.writeString(scratch.resolve("image"), "data".repeat(1 << 18));
+        HttpServer webhook =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        webhook.createContext(
+                "/",
+                exchange -> {
+                    try (exchange) {
+                        exchange.sendResponseHeaders(200, -1);
+                    }
+                });
+        webhook.start();
+        try (Program _ = cluster.startRunner("r1", scratch)) {
+            AuditedCommands.assertRecords(
+                    AuditedCommands.ON_SERVERS
+                            .replace("DIR", scratch.toString())
+                            .replace("HOOK", "http://127.0.0.1:" + webhook.getAddress().getPort()),
+                    line -> cluster.ashlar(line.split(" ")),
+                    this::recordsOfTheUser);
+        } finally {
+            webhook.stop(0);
+        }
+    }
+
+    private List<AuditEntry> recordsOfTheUser() {
+        List<AuditEntry> all =
+                cluster
+                        .metadata()
+                        .ask(
+                                new Query.ReadAudit(1, false, 1000, AuditFilter.ALL),
+                                Answer.AuditRows.class)
+                        .rows()
+                        .stream()
+                        .map(AuditRow::entry)
+                        .toList();
+        String user = System.getenv().getOrDefault("SUDO_USER", System.getProperty("user.name"));
+        // A new master key is refused as often as the command asks before the servers have loaded
+        // it.
+        return all.stream()
+                .filter(entry -> !entry.result().equals("LOCKED"))
+                .filter(entry -> entry.actor().equals(user + "@local"))
+                .toList();
+    }
+}
