@@ -7,6 +7,7 @@ import pathlib
 import subprocess
 import sys
 import time
+import urllib.request
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
@@ -28,6 +29,14 @@ def timed(run: Callable[..., object], *words: object) -> float:
     began = time.monotonic()
     run(*words)
     return time.monotonic() - began
+
+
+def wait(done: Callable[[], object], pause: float = 0.5) -> None:
+    deadline = time.monotonic() + 600
+    while not done():
+        if time.monotonic() > deadline:
+            raise TimeoutError("no result within 10 minutes")
+        time.sleep(pause)
 
 
 def stat_of(pid: int) -> list[str]:
@@ -101,10 +110,20 @@ class Cluster(contextlib.ExitStack):
         return output_of(self.ops / "local-cluster", *words,
                          "--dir", self.directory)
 
-    def ashlar(self, *words: object) -> Any:
-        return json.loads(output_of(
+    def command(self, *words: object) -> list[str]:
+        return [str(word) for word in (
             self.ops / "bin/ashlar", "--metadata", self.env["metadata"],
-            *(["--tls", self.env["tls"]] if self.prefix else []), "-o", "json", *words))
+            *(["--tls", self.env["tls"]] if self.prefix else []), *words)]
+
+    def ashlar(self, *words: object) -> Any:
+        return json.loads(output_of(*self.command("-o", "json", *words)))
+
+    def daemon(self, name: str, *options: object) -> None:
+        """Runs a further process until the cluster stops."""
+        ready = self.directory / f"{name}.ready"
+        self.callback(subprocess.Popen(self.command(name, "--ready-file", ready, *options),
+                                       stderr=subprocess.DEVNULL).kill)
+        wait(ready.exists)
 
     def uri(self, volume: str, server: str = "server-1") -> str:
         address = self.env["nbd"][server].partition("://")[2]
@@ -114,6 +133,24 @@ class Cluster(contextlib.ExitStack):
         """Creates a volume and keeps it attached, so that server-1 stays its coordinator."""
         self.ashlar("volume", "create", volume, "--size", size, *options)
         self.enter_context(attached(self.uri(volume), self.prefix))
+
+
+class ClusterWithApi(Cluster):
+    """A cluster with an instance of the management API, which listens without TLS."""
+
+    def __init__(self, directory: pathlib.Path, *options: str, ops: pathlib.Path = OPS) -> None:
+        super().__init__(directory, *options, ops=ops)
+        self.port = int(self.env["metadata"].rpartition(":")[2]) + 280
+        self.daemon("api", "--listen", f"127.0.0.1:{self.port}")
+        self.token = self.ashlar("token", "create", "bench", "--role", "admin")["secret"]
+
+    def api(self, method: str, path: str, **body: object) -> Any:
+        request = urllib.request.Request(
+            f"http://127.0.0.1:{self.port}/v1/{path}", json.dumps(body).encode() if body else None,
+            {"Authorization": f"Bearer {self.token}", "Content-Type": "application/json"},
+            method=method)
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request) as reply:
+            return json.loads(reply.read() or "null")
 
 
 @contextlib.contextmanager

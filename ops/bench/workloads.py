@@ -44,7 +44,8 @@ class Layout:
 
     def take_snapshots(self, cluster: Ashlar) -> None:
         if not self.fullness:  # otherwise the overwrites would fill the devices
-            cluster.ashlar("snapshot", "create", *(f"volume-{n}@s" for n in range(self.volumes)))
+            for volume in range(self.volumes):
+                cluster.ashlar("snapshot", "create", f"volume-{volume}@s")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -135,6 +136,7 @@ def greedy(volume: int) -> Job:
 
 
 FRAGMENTED, MANY = Layout(overwritten=True), Layout(SMALL_VOLUMES, overwritten=True)
+NEIGHBOURS = Layout(COPIES + 1, overwritten=True)
 LARGE_SERVER, FEW_MAPS = Sparse(memory_gib=8), Sparse(memory_gib=2)
 LONG_READER = [Job("read", MIB, 8)]
 READER, DEEP_READER = [Job("randread", BLOCK, 1)], [Job("randread", BLOCK, 32)]
@@ -181,13 +183,14 @@ WORKLOADS = {
     "many-forwarded": Workload(
         "the same through servers that forward",
         MANY, [mixed(4, volume, hops=1) for volume in range(SMALL_VOLUMES)]),
-    "writer-alone": Workload("4 KiB random writes, depth 1", MANY, WRITER),
-    "greedy-alone": Workload("128 KiB sequential writes, depth 128", MANY, [greedy(1)]),
+    "writer-alone": Workload("4 KiB random writes, depth 1", NEIGHBOURS, WRITER),
+    "greedy-alone": Workload("128 KiB sequential writes, depth 128", NEIGHBOURS, [greedy(1)]),
     "neighbour-same-server": Workload(
         "the writer, next to a greedy volume with the same coordinator",
-        MANY, WRITER, greedy(COPIES)),
+        NEIGHBOURS, WRITER, greedy(COPIES)),
     "neighbour-other-server": Workload(
-        "the writer, next to a greedy volume with another coordinator", MANY, WRITER, greedy(1)),
+        "the writer, next to a greedy volume with another coordinator",
+        NEIGHBOURS, WRITER, greedy(1)),
     "aged-80": Workload(
         "4 KiB random writes, depth 32, on devices that are 80 % full",
         Layout(overwritten=True, fullness=0.8), DEEP_WRITER),
