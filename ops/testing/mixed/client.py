@@ -86,6 +86,16 @@ class Client:
                 if not self._change(connection, [("write", part, False)]):
                     raise Unavailable(f"{connection.name}: no space")
 
+    def write_blocks_in_random_order(self) -> None:
+        """Writes every block of 4 KiB once."""
+        connection, length = self._connection(), 4096 // SECTOR
+        starts = list(range(0, connection.size // SECTOR, length))
+        self._rng.shuffle(starts)
+        for first in range(0, len(starts), 32):
+            if not self._change(connection, [("write", range(start, start + length), False)
+                                             for start in starts[first:first + 32]]):
+                raise Unavailable(f"{connection.name}: no space")
+
     def flush(self) -> None:
         """Flushes again after a report of a loss. Each NVMe path may report it once."""
         connection = self._connection()

@@ -6,8 +6,8 @@ import random
 import signal
 from collections.abc import Iterable, Sequence
 
-from ..harness.daemons import (AGENT_PORT, METADATA_PORT, NVME_PORT, Daemon, peer_arguments,
-                               server_arguments)
+from ..harness.daemons import (AGENT_PORT, METADATA_PORT, METRICS_PORT, NVME_PORT, Daemon,
+                               peer_arguments, server_arguments)
 from ..harness.processes import run
 from ..harness.sites import Credentials, Site
 from .content import MIB
@@ -88,6 +88,7 @@ class Cluster:
             words = [*server_arguments(name, host(machine), self.disks[machine].path,
                                        self._capacity),
                      "--zone", name, "--device-class", DEVICE_CLASS, *self._memory_options,
+                     "--metrics", f"{host(machine)}:{METRICS_PORT}",
                      *self.site.server_options(nvme=f"{host(machine)}:{NVME_PORT}"),
                      *(["--master-key", self.key_files[0]] if with_keys else [])]
         consent = [] if self.site.tls else ["--trusted-network"]

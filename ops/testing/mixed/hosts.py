@@ -17,10 +17,13 @@ def enrol_and_remove_host(task: Task, volume: Volume) -> None:
     world, name = task.world, task.name("host")
     host, token = Credentials(world.scratch / name), world.scratch / f"{name}.token"
     token.touch(0o600)
-    token.write_text(task.command("machine", "token", "--host", "--volumes", volume.name)["token"])
-    task.command("machine", "adopt", host.tls, "--name", name, "--token-file", token)
+    with world.authority:
+        created = task.command("machine", "token", "--host", "--volumes", volume.name)
+        token.write_text(created["token"])
+        task.command("machine", "adopt", host.tls, "--name", name, "--token-file", token)
+        agent = world.cluster.spawn_agent(host)
     other = operations.create(task)
-    with (world.cluster.spawn_agent(host),
+    with (agent,
           Client(volume, host, world.journal, fork(task.rng)) as client):
         task.retry(client.write_everywhere, client.detach)
         _require_refusal(task, host, other, "a host that has no right to it")

@@ -1,7 +1,5 @@
 """Makes the devices' block maps outgrow their cache, so that they convert to format 6."""
 
-import struct
-
 from .cluster import MAP_CACHE_PAGES, SERVERS
 from .connection import any_server
 from .content import MIB, SECTOR, content
@@ -35,7 +33,7 @@ def outgrow_map_cache(task: Task) -> None:
 
     def converted(server: str) -> bool:
         table = world.cluster.device(server) / "table-a"
-        return table.exists() and table.read_bytes()[4:8] == struct.pack("<I", TAGGED_FORMAT)
+        return table.exists() and table.read_bytes()[4] >= TAGGED_FORMAT
 
     task.command("volume", "create", name, "--size", PAGES * MIB, "--mirrors", len(SERVERS),
                  done_if="ALREADY_EXISTS")

@@ -8,8 +8,8 @@ from collections.abc import Sequence
 
 from ..harness.processes import Failed
 from . import (api_operations, checks, composites, csi_operations,  # noqa: F401 - they register
-               damage, failover, faults, health, hosts, lost_cluster, placement, replication,
-               rewrites, rollbacks, sources, space)
+               damage, defragmentation, failover, faults, health, hosts, lost_cluster, placement,
+               replication, rewrites, rollbacks, security, sources, space)
 from .client import REQUESTS
 from .deck import Deck
 from .large import LargeVolume

@@ -2,6 +2,7 @@
 
 import pathlib
 import random
+import threading
 from collections.abc import Sequence
 
 from .api import Api
@@ -27,6 +28,7 @@ class World:
         self.api = Api(self.cluster, self.journal, self.threads)
         self.volumes: dict[str, Volume] = {}
         self.reserved: set[str] = set()  # volumes that one step uses exclusively
+        self.authority = threading.Lock()  # a join token is valid for only one authority
         self.power_may_fail = False  # new volumes inherit it
 
     def create(self) -> None:

@@ -1,0 +1,35 @@
+"""Operations on the audit log and the cluster's keys."""
+
+from . import operations
+from .api import Request
+from .errors import Violation
+from .operations import operation
+from .task import Task
+from .volume import Volume
+
+
+@operation(volumes=0)
+def audit(task: Task) -> None:
+    """Each change leaves one record, however often a fault makes its request repeat."""
+    volume = operations.create(task)
+    size = volume.size + 4096
+    with volume.lock:
+        volume.image.grow(size)
+    task.command("volume", "grow", volume.name, "--size", size,
+                 api=Request("POST", f"/v1/volumes/{volume.name}/grow", {"size": size}))
+    volume.size = size
+    records = task.query("audit", "--subject", volume.name, "--result", "ok")["records"]
+    found = [(record["action"], record["actor"]) for record in records]
+    if [action for action, _ in found] != ["volume.create", "volume.grow"] or not all(
+            actor == "token:mixed" or actor.startswith("root@") for _, actor in found):
+        raise Violation(f"the audit log of {volume.name} has {found}")
+
+
+@operation(needs_tls=True)
+def replace_keys(task: Task, volume: Volume) -> None:
+    """Clients keep working, and an earlier backup still restores."""
+    backup = operations.back_up(task, volume)
+    with task.world.authority:
+        task.command("secret", "replace", "authority")
+        task.command("secret", "replace", "sealing-key")
+    operations.check_backup(task, volume, *backup)
