@@ -58,14 +58,12 @@ class LocalMirrorTest {
                                                             .equals("server-4"));
                         });
                 // The coordinator learns of the new mirrors shortly after the tables have them.
+                // The counter also includes the large probes that each neighbour sends now and
+                // then.
                 Await.until(
-                        "a read is local",
+                        "a series of reads receives only heartbeats",
                         60,
-                        () -> receivedWhileReading(cluster, client, data, 1) < MIB / 4);
-                long received = receivedWhileReading(cluster, client, data, READS);
-                assertTrue(
-                        received < MIB / 4,
-                        received + " bytes, where only heartbeats are expected");
+                        () -> receivedWhileReading(cluster, client, data, READS) < MIB / 4);
             }
         }
     }

@@ -2,6 +2,7 @@ package io.ashlar.dataplane.simulation;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.Consistency;
 import io.ashlar.common.id.Opener;
 import io.ashlar.common.id.SnapshotId;
@@ -198,19 +199,31 @@ final class ReleasedOwnerIsFenced {
         return Content.data(stamp, Content.UNITS_PER_BLOCK);
     }
 
+    /** A server that has just restarted delays the owner until its first heartbeat. */
     private Publication take(int machine) {
+        UUID id = new UUID(0x0DD, machine);
+        Opener opener = new Opener("host-" + machine, id, id, "nbd0", id, "");
+        long deadline = world.eventQueue().now() + MetadataGroup.SESSION.toNanos();
+        Answer answer = askToTake(opener);
+        while (answer instanceof Answer.Rejected(ErrorCode code, _)
+                && code == ErrorCode.UNAVAILABLE
+                && world.eventQueue().now() < deadline) {
+            driver.pass(Nanos.millis(100));
+            answer = askToTake(opener);
+        }
+        if (!(answer instanceof Answer.Volume(VolumeView view))) {
+            throw new Violation(NAME, opener + " is refused: " + answer);
+        }
+        return view.volume().publications().ownedBy(opener::equals).getFirst();
+    }
+
+    private Answer askToTake(Opener opener) {
         for (ServerRow server : world.metadata().tables().servers().rows()) {
             world.metadata()
                     .catalog()
                     .ask(new Query.ReportClients(server.id(), server.nonce(), List.of()));
         }
-        UUID id = new UUID(0x0DD, machine);
-        Opener opener = new Opener("host-" + machine, id, id, "nbd0", id, "");
-        Answer answer = world.metadata().own(new Command.TakeVolume(volume.id(), opener, false));
-        if (!(answer instanceof Answer.Volume(VolumeView view))) {
-            throw new Violation(NAME, opener + " is refused: " + answer);
-        }
-        return view.volume().publications().ownedBy(opener::equals).getFirst();
+        return world.metadata().own(new Command.TakeVolume(volume.id(), opener, false));
     }
 
     private Attached attach(Publication grant, List<Server> servers) {
