@@ -1,6 +1,6 @@
 """Operations and steps that move mirrors and leases: maintenance mode, moves and the balancer."""
 
-from . import checks, operations
+from . import checks, csi, operations
 from .cluster import DEVICE_CLASS, PEERS, SERVERS
 from .commands import Json
 from .connection import any_server
@@ -196,6 +196,49 @@ def balance_through_kills(s: Step) -> None:
     task.verify(ballast)
     world.reserved.clear()
     operations.delete(task, ballast)
+
+
+@step
+def follow_owner_through_kills(s: Step) -> None:
+    """A volume is published to a server's machine. One server is killed as mirrors move there."""
+    world, task = s.world, s.task()
+    volume = operations.create_with(task, 16 * MIB, extent=2 * MIB, mirrors=2, ballast=True)
+    world.reserved.add(volume.name)
+    task.fill(volume)
+    victim = s.rng.choice(SERVERS)
+
+    def local_extents(server: str) -> int:
+        return sum(mirror["server"] == server for mirror in _show(task, volume)["mirrors"])
+
+    owner = min(SERVERS, key=local_extents)
+    before, extents = local_extents(owner), len(_show(task, volume)["extents"])
+    world.journal.note(f"  to {owner}, without {victim}", show=True)
+    export = task.retry(lambda: csi.publish(world.cluster, world.threads, volume.name, owner))
+    repair_after = task.query("status")["repairAfterSeconds"]
+
+    def write_until(count: int) -> None:
+        """Mirrors follow only an owner that stays attached, and whose server coordinates."""
+        with world.client(volume, s.rng, export) as client:
+            client.attach(owner)
+            world.commands.attempt("volume", "handover", volume.name, "--to", owner)
+
+            def arrived() -> bool:
+                client.write_everywhere()
+                client.flush()
+                return local_extents(owner) >= count
+            world.threads.require(arrived, f"{volume.name} did not follow its owner", 1)
+
+    task.command("settings", "--repair-after", 5)
+    task.retry(lambda: write_until(before + 1))
+    with s.load():
+        world.cluster.kill([victim])
+    task.retry(lambda: write_until(extents))
+    task.command("settings", "--repair-after", repair_after)
+    task.command("volume", "unpublish", volume.name)
+    checks.await_redundancy(world)
+    task.verify(volume)
+    world.reserved.clear()
+    operations.delete(task, volume)
 
 
 def _enter(task: Task, server: str) -> None:
