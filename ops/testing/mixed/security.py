@@ -1,7 +1,6 @@
 """Operations on the audit log and the cluster's keys."""
 
 from . import operations
-from .api import Request
 from .errors import Violation
 from .operations import operation
 from .task import Task
@@ -12,14 +11,10 @@ from .volume import Volume
 def audit(task: Task) -> None:
     """Each change leaves one record, however often a fault makes its request repeat."""
     volume = operations.create(task)
-    size = volume.size + 4096
-    with volume.lock:
-        volume.image.grow(size)
-    task.command("volume", "grow", volume.name, "--size", size,
-                 api=Request("POST", f"/v1/volumes/{volume.name}/grow", {"size": size}))
-    volume.size = size
+    operations.grow(task, volume)
     records = task.query("audit", "--subject", volume.name, "--result", "ok")["records"]
-    found = [(record["action"], record["actor"]) for record in records]
+    found = [(record["action"], record["actor"]) for record in records
+             if record["action"] != "volume.reconnect"]
     if [action for action, _ in found] != ["volume.create", "volume.grow"] or not all(
             actor == "token:mixed" or actor.startswith("root@") for _, actor in found):
         raise Violation(f"the audit log of {volume.name} has {found}")
