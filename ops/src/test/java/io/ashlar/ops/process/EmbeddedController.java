@@ -56,7 +56,7 @@ final class EmbeddedController implements MetadataClient {
         Path unused = Path.of("");
         driver =
                 Driver.start(
-                        new ClusterCalls(this, Optional::empty),
+                        new ClusterCalls(this, cluster::memberTls),
                         () -> MasterKeys.NONE,
                         Driver.Mode.CONTROLLER,
                         false,

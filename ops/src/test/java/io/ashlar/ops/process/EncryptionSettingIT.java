@@ -6,10 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.TlsFiles;
+import csi.v1.Csi.CreateVolumeRequest;
+import csi.v1.Csi.CreateVolumeResponse;
 import io.ashlar.ops.api.ApiClient;
 import io.ashlar.ops.attach.BulkClient;
+import io.ashlar.ops.backup.store.BackupStoreAccess;
 import io.ashlar.ops.cluster.ClusterAccess;
+import io.ashlar.ops.kubernetes.CsiRequests;
+import io.ashlar.ops.kubernetes.DriverOptions;
+import io.ashlar.ops.kubernetes.FakeApiServer;
+import io.ashlar.ops.kubernetes.node.NodeKey;
 import io.ashlar.ops.volume.ClusterEncryption;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +25,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -90,10 +98,7 @@ class EncryptionSettingIT {
     }
 
     private void replaceKey() {
-        ClusterAccess access =
-                ClusterAccess.over(
-                        cluster.metadata(),
-                        () -> Optional.of(TlsFiles.in(cluster.memberDirectory())));
+        ClusterAccess access = ClusterAccess.over(cluster.metadata(), cluster::memberTls);
         new ClusterEncryption(access).replaceKey(Instant.now());
     }
 
@@ -222,5 +227,69 @@ class EncryptionSettingIT {
         cluster.ashlar("volume", "flatten", "clone");
         assertReads(changed, "server-3", "clone");
         assertFalse(isOnADevice(SECRET));
+    }
+
+    @Test
+    @Tag("long")
+    @Tag("full")
+    void copiesOfUnencryptedSourcesAreEncrypted() throws IOException {
+        Files.createDirectory(scratch.resolve("store"));
+        cluster.ashlar("store", "add", "main", file("store"), "--save-kit", file("kit"));
+        byte[] data = image("everybody may know this. ");
+        BackupStoreAccess store = new BackupStoreAccess("main", Optional.empty());
+        try (FakeApiServer api = new FakeApiServer(scratch);
+                EmbeddedController controller =
+                        new EmbeddedController(
+                                cluster,
+                                new DriverOptions(
+                                        Optional.of(api.client()),
+                                        Optional.of(store),
+                                        Set.of(),
+                                        Duration.ZERO,
+                                        Optional.empty(),
+                                        NodeKey.Mode.OFF,
+                                        Optional.empty()));
+                QemuNbd source =
+                        new QemuNbd(
+                                Files.write(scratch.resolve("image"), image(SECRET)),
+                                "raw",
+                                scratch.resolve("nbd.sock"));
+                Program _ = cluster.startRunner("r1", scratch)) {
+            createClaim(controller, api, "db", Map.of());
+            write("pvc-db", 0, data);
+            cluster.ashlar(
+                    "backup", "schedule", "pvc-db", "--every", "52w", "--drill-every", "52w");
+            cluster.ashlar("backup", "run", "pvc-db");
+            cluster.ashlar("settings", "--encryption", "on");
+
+            cluster.ashlar("backup", "drill", "pvc-db");
+            createClaim(controller, api, "copy", Map.of("csi.ashlar.io/restore-from", "db"));
+            cluster.ashlar("volume", "import", "live", source.address(), "--live");
+            cluster.ashlar("source", "wait", "live");
+            String before = Instant.now().toString();
+            cluster.ashlar("volume", "delete", "pvc-db", "--snapshots", "--force");
+            cluster.ashlar("volume", "purge", "pvc-db");
+            cluster.ashlar("backup", "restore-all", "--at", before);
+        }
+
+        assertReads(data, "server-2", "pvc-db", "pvc-copy");
+        write("pvc-db", 0, image(SECRET));
+        write("pvc-copy", 0, image(SECRET));
+        assertReads(image(SECRET), "server-3", "pvc-db", "pvc-copy", "live");
+        assertFalse(isOnADevice(SECRET));
+    }
+
+    private static void createClaim(
+            EmbeddedController controller,
+            FakeApiServer api,
+            String name,
+            Map<String, String> annotations) {
+        CreateVolumeRequest request =
+                CsiRequests.create(
+                        "pvc-" + name,
+                        SIZE,
+                        api.claim("shop", name, name, annotations, Map.of()),
+                        Optional.empty());
+        var _ = controller.call("Controller/CreateVolume", request, CreateVolumeResponse.parser());
     }
 }

@@ -192,6 +192,10 @@ final class LocalCluster implements AutoCloseable {
         return directory.resolve(HOST);
     }
 
+    Optional<TlsFiles> memberTls() {
+        return tlsFiles(memberDirectory());
+    }
+
     Optional<TlsFiles> hostTls() {
         return tlsFiles(hostDirectory());
     }
