@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /**
  * Command lines with the audit records that each must leave. A line has the words, and after {@code
  * ->} the actions in order. An action that is refused has its error code after a colon. A line
- * without an arrow only prepares the next one.
+ * without an arrow only prepares the next one. A command that must fail ends with {@code !}.
  */
 public final class AuditedCommands {
 
@@ -90,6 +90,10 @@ public final class AuditedCommands {
             settings ->
             cluster finalize ->
             source skip-unreadable instant -> volume.change-source
+            source abandon instant --accept-zeros -> volume.label volume.abandon-source
+            release owned --yes -> volume.unpublish
+            volume override owned --mirror MIRROR --reason test --accept-loss -> volume.override:CONFLICT
+            resume --accept-loss ->
             rewrite abandon imported --force --accept-mixed-content -> volume.take-over-rewrite volume.abandon-rewrite
             hold release HOLD --force -> hold.release
             job cancel JOB -> job.cancel
@@ -149,9 +153,11 @@ public final class AuditedCommands {
             backup repair db --store main ->
             backup restore db --to restored --store main -> volume.create volume.restore
             backup restore db --to-file DIR/restored --store main -> backup.export
+            backup serve db --store main --socket DIR/missing/db.sock ! -> backup.serve
             backup restore db --to instant --instant --store main -> volume.create volume.label
             source wait instant ->
             store copy main spare db -> store.copy backup.create
+            bench db --seconds 1 ->
             backup prune db --keep 1 --store main -> backup.delete
             backup delete db@b --yes --store spare -> backup.delete
             backup schedule db --every 1d --store main -> backup.schedule
@@ -164,10 +170,17 @@ public final class AuditedCommands {
             encryption confirm DIR/keys -> encryption.set
             encryption import DIR/keys -> encryption.set
             secret reseal -> encryption.set
+            volume create secret --size 1MiB -> volume.create
+            volume rekey secret --master-key DIR/keys -> volume.rekey
+            secret replace sealing-key -> secret.replace secret.replace secret.replace secret.reseal encryption.set
             notify add hook --webhook HOOK -> receiver.add
             notify test hook -> receiver.test
             notify remove hook -> receiver.remove
             metadata transfer metadata-1 -> metadata.transfer
+            metadata remove 127.0.0.1:1 ! -> metadata.remove:NOT_FOUND
+            cluster start ! -> cluster.start:UNAVAILABLE
+            cluster restart ! -> cluster.restart:CONFLICT
+            cluster shutdown --force ! -> cluster.shutdown
             support-bundle DIR/bundle.zip -> support-bundle
             """;
 

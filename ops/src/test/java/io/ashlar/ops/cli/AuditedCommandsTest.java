@@ -3,6 +3,7 @@ package io.ashlar.ops.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.id.Opener;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.HoldRow;
@@ -41,9 +42,8 @@ class AuditedCommandsTest extends CommandRunner {
     /** These need several machines, a kernel module, a second site, or a versioned bucket. */
     private static final String NEED_MORE =
             """
-            attach, backup release, backup serve, bench, cluster restart, cluster shutdown, cluster start, detach,
-            init, join, metadata add, metadata remove, mount, release, replication test, resume, rewrite finish,
-            rewrite undo, secret replace, source abandon, source move, store rewind, unmount, volume override, volume rekey
+            attach, backup release, detach, init, join, metadata add, mount, replication test,
+            rewrite finish, rewrite undo, source move, store rewind, unmount
             """;
 
     private static final long MIB = 1 << 20;
@@ -82,7 +82,15 @@ class AuditedCommandsTest extends CommandRunner {
                 AuditedCommands.ON_THE_TABLES
                         .replace("DIR", directory.toString())
                         .replace("HOLD", HOLD.toString())
-                        .replace("JOB", JOB.toString()),
+                        .replace("JOB", JOB.toString())
+                        .replace(
+                                "MIRROR",
+                                cluster.volume("owned")
+                                        .extents()
+                                        .getFirst()
+                                        .mirrors()
+                                        .getFirst()
+                                        .toString()),
                 line -> run(line) + ": " + printed(),
                 () ->
                         cluster.audit().stream()
@@ -90,7 +98,10 @@ class AuditedCommandsTest extends CommandRunner {
                                 .toList());
     }
 
-    /** Returns a cluster with a dead server, a hold, a job, an import and an instant restore. */
+    /**
+     * Returns a cluster with a dead server, a hold, a job, an owner, an import and an instant
+     * restore.
+     */
     private static MemoryCluster clusterWithWork() {
         MemoryCluster cluster = MemoryCluster.takingSnapshots();
         VolumeId imported = cluster.create("imported", 1).volume().id();
@@ -128,6 +139,9 @@ class AuditedCommandsTest extends CommandRunner {
                         List.of(MIB),
                         List.of(MIB),
                         SourceProgress.initial(List.of())));
+        Opener owner = new Opener("web", id, id, "nbd0", id, "");
+        cluster.accept(
+                new Command.TakeVolume(cluster.create("owned", 1).volume().id(), owner, false));
         cluster.addServer(4);
         List.of(1, 2, 3, 4).forEach(server -> cluster.report(server, List.of()));
         cluster.addServer(5);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AuditIT {
 
     @TempDir Path scratch;
-    @AutoClose private final LocalCluster cluster = LocalCluster.start("audit");
+    @AutoClose private final LocalCluster cluster = LocalCluster.startWithAgents("audit");
 
     @Test
     void eachCommandLeavesItsRecords() throws IOException {
@@ -46,11 +46,17 @@ class AuditIT {
                     AuditedCommands.ON_SERVERS
                             .replace("DIR", scratch.toString())
                             .replace("HOOK", "http://127.0.0.1:" + webhook.getAddress().getPort()),
-                    line -> cluster.ashlar(line.split(" ")),
+                    this::run,
                     this::recordsOfTheUser);
         } finally {
             webhook.stop(0);
         }
+    }
+
+    private String run(String line) {
+        return line.endsWith(" !")
+                ? cluster.ashlarFails(line.replace(" !", "").split(" "))
+                : cluster.ashlar(line.split(" "));
     }
 
     private List<AuditEntry> recordsOfTheUser() {
