@@ -15,6 +15,9 @@ import java.util.regex.Pattern;
  */
 public record NodeNqn(String node, long number) {
 
+    /** Begins the id of a Kubernetes node that uses NBD, before its name. */
+    public static final String NBD_PREFIX = "node:";
+
     private static final String PREFIX = "nqn.2026-12.io.ashlar:node:";
 
     /** What fits into an NQN with any number, and into the kernel's comma-separated options. */

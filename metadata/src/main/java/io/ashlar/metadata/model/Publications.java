@@ -54,7 +54,7 @@ public record Publications(long changes, List<Publication> rows) {
         public String machine() {
             return owner.map(holder -> holder.opener().host())
                     .or(() -> NodeNqn.nodeName(node()))
-                    .orElse(node());
+                    .orElse(node().replaceFirst("^" + NodeNqn.NBD_PREFIX, ""));
         }
 
         /** Returns the name to store, and to construct an equal publication with. */

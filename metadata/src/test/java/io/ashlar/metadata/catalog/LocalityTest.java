@@ -101,6 +101,15 @@ class LocalityTest {
     }
 
     @Test
+    void aKubernetesNodeIsRecognizedByItsId() {
+        create();
+        publish("node:" + server(4).name(), false);
+        attachAt(4, "192.0.2.1");
+
+        assertEquals(EXTENTS, localityMoves());
+    }
+
+    @Test
     void anOwnerIsRecognizedByItsAddress() {
         create();
         UUID id = new UUID(1, 1);

@@ -36,7 +36,7 @@ public record Publishing(
         ClusterCalls cluster, OperationLocks locks, Sharing sharing, Optional<Api> kubernetes) {
 
     /** Prefix of this driver's node ids, which distinguishes them from other drivers' ids. */
-    public static final String NODE = "node:";
+    public static final String NODE = NodeNqn.NBD_PREFIX;
 
     /** Key in the publish context for the NBD export name that the node must use. */
     public static final String EXPORT = "export";
