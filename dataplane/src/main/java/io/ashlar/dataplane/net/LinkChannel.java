@@ -57,6 +57,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
     private Optional<OpenLink<S>> link = Optional.empty();
     private boolean open = true;
     private boolean moving;
+    private boolean isProbe;
 
     /** True after this side has sent WELCOME and before the next frame, which may be a REFUSAL. */
     private boolean mayBeRefused;
@@ -168,7 +169,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         if (open && bytesRead > 0 && link.isPresent()) {
             handler.heard(link.get());
         }
-        endpoint.metrics().received(framesRead, bytesRead);
+        endpoint.metrics().received(framesRead, bytesRead, isProbe);
         framesRead = 0;
         bytesRead = 0;
     }
@@ -273,6 +274,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         writer.use(WireCodec.VERSION);
         OpenLink<S> up = new OpenLink<>(this, channel, theirs);
         link = Optional.of(up);
+        isProbe = theirs.shard() == PeerTarget.PROBE;
         heartbeat.start(channel.eventLoop());
         endpoint.metrics().linkUp();
         handler.up(up);

@@ -28,6 +28,7 @@ public final class LinkMetrics {
     private final MetricRegistry registry;
     private final Counter framesIn;
     private final Counter bytesIn;
+    private final Counter probeBytesIn;
     private final Counter framesOut;
     private final Counter bytesOut;
     private final Counter up;
@@ -46,6 +47,7 @@ public final class LinkMetrics {
         this.registry = registry;
         framesIn = registry.counter("net.received.frames");
         bytesIn = registry.counter("net.received.bytes");
+        probeBytesIn = registry.counter("net.received.probe.bytes");
         framesOut = registry.counter("net.sent.frames");
         bytesOut = registry.counter("net.sent.bytes");
         up = registry.counter("net.links.up");
@@ -54,9 +56,12 @@ public final class LinkMetrics {
         overLimit = registry.meter("net.links.over.limit");
     }
 
-    void received(int frames, long bytes) {
+    void received(int frames, long bytes, boolean onProbeLink) {
         framesIn.inc(frames);
         bytesIn.inc(bytes);
+        if (onProbeLink) {
+            probeBytesIn.inc(bytes);
+        }
     }
 
     void sent(int frames, long bytes) {

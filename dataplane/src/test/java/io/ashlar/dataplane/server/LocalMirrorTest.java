@@ -3,7 +3,6 @@ package io.ashlar.dataplane.server;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.codahale.metrics.Counter;
 import io.ashlar.common.id.PublishedName;
 import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.TestValues;
@@ -58,23 +57,25 @@ class LocalMirrorTest {
                                                             .equals("server-4"));
                         });
                 // The coordinator learns of the new mirrors shortly after the tables have them.
-                // The counter also includes the large probes that each neighbour sends now and
-                // then.
                 Await.until(
-                        "a series of reads receives only heartbeats",
+                        "a read is local",
                         60,
-                        () -> receivedWhileReading(cluster, client, data, READS) < MIB / 4);
+                        () -> receivedWhileReading(cluster, client, data, 1) < MIB / 4);
+                long received = receivedWhileReading(cluster, client, data, READS);
+                assertTrue(
+                        received < MIB / 4,
+                        received + " bytes, where only heartbeats are expected");
             }
         }
     }
 
     private static long receivedWhileReading(
             TestCluster cluster, NbdClient client, byte[] data, int reads) throws IOException {
-        Counter received = cluster.metrics("server-4").registry().counter("net.received.bytes");
-        long before = received.getCount();
+
+        long before = cluster.receivedBytes("server-4");
         for (int i = 0; i < reads; i++) {
             assertArrayEquals(data, client.read(0, MIB));
         }
-        return received.getCount() - before;
+        return cluster.receivedBytes("server-4") - before;
     }
 }

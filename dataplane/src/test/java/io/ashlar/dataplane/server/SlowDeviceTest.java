@@ -2,7 +2,6 @@ package io.ashlar.dataplane.server;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 
-import com.codahale.metrics.Counter;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.TestValues;
@@ -76,10 +75,10 @@ final class SlowDeviceTest {
 
     private static boolean readsRemotely(TestCluster cluster, NbdClient client, byte[] data)
             throws IOException {
-        Counter received = cluster.metrics("server-1").registry().counter("net.received.bytes");
-        long before = received.getCount();
+
+        long before = cluster.receivedBytes("server-1");
         assertArrayEquals(data, client.read(0, BYTES));
-        return received.getCount() - before >= BYTES;
+        return cluster.receivedBytes("server-1") - before >= BYTES;
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.server;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import com.codahale.metrics.MetricRegistry;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -312,6 +313,13 @@ final class TestCluster implements AutoCloseable {
         MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
         Set<ObjectName> names = beans.queryNames(new ObjectName("ashlar:type=device,*"), null);
         return names.isEmpty() ? -1 : (Long) beans.getAttribute(names.iterator().next(), attribute);
+    }
+
+    /** The bytes that a server has received from the others, without their probes. */
+    long receivedBytes(String server) {
+        MetricRegistry registry = metrics(server).registry();
+        return registry.counter("net.received.bytes").getCount()
+                - registry.counter("net.received.probe.bytes").getCount();
     }
 
     /** How often a meter of a server was marked. */
