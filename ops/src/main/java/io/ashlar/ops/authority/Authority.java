@@ -31,10 +31,13 @@ import org.bouncycastle.util.IPAddress;
 /** One of the two CAs: the cluster CA signs for members, and the client CA for hosts. */
 final class Authority {
 
-    private static final Duration CA_LIFETIME = Duration.ofDays(50 * 365 + 13);
+    static final Duration CA_LIFETIME = Duration.ofDays(50 * 365 + 13);
 
     /** Lets a machine whose clock is behind accept a new certificate. */
-    static final Duration BACKDATING = Duration.ofHours(1);
+    private static final Duration BACKDATING = Duration.ofHours(1);
+
+    /** A CA that was made while the clock was ahead must be valid after the clock is corrected. */
+    private static final Instant CA_VALID_FROM = Instant.parse("2000-01-01T00:00:00Z");
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -61,8 +64,8 @@ final class Authority {
         return sign(
                 name,
                 key.getPublic(),
-                now,
-                CA_LIFETIME,
+                CA_VALID_FROM,
+                now.plus(CA_LIFETIME),
                 builder ->
                         builder.addExtension(
                                         Extension.basicConstraints, true, new BasicConstraints(0))
@@ -86,8 +89,8 @@ final class Authority {
         return sign(
                 new X500Name("CN=" + machine.name()),
                 subject,
-                now,
-                lifetime,
+                now.minus(BACKDATING),
+                now.plus(lifetime),
                 builder -> {
                     // qemu before November 2025 refuses a critical keyUsage that lacks
                     // keyEncipherment, which an EC key must not have.
@@ -138,15 +141,15 @@ final class Authority {
     private String sign(
             X500Name subject,
             PublicKey subjectKey,
-            Instant now,
-            Duration lifetime,
+            Instant from,
+            Instant until,
             Extensions extensions) {
         X509v3CertificateBuilder builder =
                 new JcaX509v3CertificateBuilder(
                         name,
                         new BigInteger(127, RANDOM).setBit(126),
-                        Date.from(now.minus(BACKDATING)),
-                        Date.from(now.plus(lifetime)),
+                        Date.from(from),
+                        Date.from(until),
                         subject,
                         subjectKey);
         try {

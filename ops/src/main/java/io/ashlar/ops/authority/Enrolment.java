@@ -30,19 +30,30 @@ public final class Enrolment {
     private static final Duration MAX_CLOCK_ERROR = Duration.ofMinutes(5);
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(90);
 
+    private static final Instant EARLIEST_TIME = Instant.parse("2026-01-01T00:00:00Z");
+
     private Enrolment() {}
 
     /** Creates the authority, the sealing key and the first member. No daemon needs to run. */
     public static void createAuthority(Path path, Applicant first, Duration lifetime) {
+        createAuthority(path, first, lifetime, Instant.now());
+    }
+
+    static void createAuthority(Path path, Applicant first, Duration lifetime, Instant now) {
+        if (now.isBefore(EARLIEST_TIME)) {
+            throw StorageException.invalid(
+                    "this machine's clock is wrong, because it shows %s: set it, for example with 'timedatectl set-ntp true'"
+                            .formatted(now));
+        }
         TlsDirectory directory = new TlsDirectory(path);
         PublicKey key = directory.createKey();
         Machine machine = first.as(Machine.Role.MEMBER, key);
-        Instant now = Instant.now();
         if (!directory.has(MachineList.FILE) && !directory.has(TlsDirectory.CERTIFICATE)) {
-            KeyFiles.Key authority = KeyFiles.generate(KeyState.CLUSTER_CA);
+            KeyFiles.Key authority = KeyFiles.generate(KeyState.CLUSTER_CA, now);
             MachineList list = firstList(authority.fingerprint(), lifetime, machine);
             directory.createAuthority(Machine.Role.MEMBER, authority);
-            directory.createAuthority(Machine.Role.HOST, KeyFiles.generate(KeyState.CLIENT_CA));
+            directory.createAuthority(
+                    Machine.Role.HOST, KeyFiles.generate(KeyState.CLIENT_CA, now));
             if (!directory.has(SealingKey.FILE)) {
                 directory.write(SealingKey.FILE, SealingKey.generate());
             }

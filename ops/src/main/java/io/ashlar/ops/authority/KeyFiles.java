@@ -35,6 +35,10 @@ public record KeyFiles(TlsDirectory directory) {
 
     /** Creates a key for a {@link KeyState} of this name, in memory. */
     public static Key generate(String name) {
+        return generate(name, Instant.now());
+    }
+
+    static Key generate(String name, Instant now) {
         if (name.equals(KeyState.SEALING)) {
             return sealing(SealingKey.generate());
         }
@@ -43,9 +47,9 @@ public record KeyFiles(TlsDirectory directory) {
                 Machine.fingerprint(key.getPublic()),
                 switch (name) {
                     case KeyState.CLUSTER_CA ->
-                            new Authority(Machine.Role.MEMBER, key).selfSigned(Instant.now());
+                            new Authority(Machine.Role.MEMBER, key).selfSigned(now);
                     case KeyState.CLIENT_CA ->
-                            new Authority(Machine.Role.HOST, key).selfSigned(Instant.now());
+                            new Authority(Machine.Role.HOST, key).selfSigned(now);
                     default -> Pem.text("PUBLIC KEY", key.getPublic().getEncoded());
                 },
                 Pem.privateKeyText(key));

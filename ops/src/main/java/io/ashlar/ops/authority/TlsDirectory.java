@@ -175,7 +175,7 @@ public record TlsDirectory(Path path) {
 
     /** Returns when the CA that signs for a role was created. */
     public Instant authorityCreated(Machine.Role role) {
-        return authority(role).getNotBefore().toInstant().plus(Authority.BACKDATING);
+        return authority(role).getNotAfter().toInstant().minus(Authority.CA_LIFETIME);
     }
 
     private X509Certificate authority(Machine.Role role) {

@@ -1,11 +1,13 @@
 package io.ashlar.ops.authority;
 
 import static io.ashlar.ops.testing.Failures.assertFails;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.config.BuiltInAuthority;
 import io.ashlar.common.config.ClusterAddresses;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Machine;
@@ -423,5 +425,34 @@ class EnrolmentTest {
 
         assertEquals(List.of("log"), HostKeyRule.volumes(cluster.tables(), host));
         commands.fails("machine 'h' may use", "volume rename log secret");
+    }
+
+    @Test
+    void aClusterThatWasCreatedWithAWrongClockWorksOnceThatIsCorrected() {
+        Path path = root.resolve("ahead");
+        assertFails(
+                "clock is wrong",
+                () -> Enrolment.createAuthority(path, first, LIFETIME, Instant.EPOCH));
+        Enrolment.createAuthority(path, first, LIFETIME, Instant.now().plus(Duration.ofDays(400)));
+
+        TlsDirectory directory = new TlsDirectory(path);
+        assertTrue(directory.renewalDue(Instant.now()));
+        directory.renew(Instant.now());
+        for (String file : List.of("ca.pem", "client-ca.pem", "cert.pem")) {
+            BuiltInAuthority.certificates(path.resolve(file))
+                    .forEach(certificate ->
+                            assertDoesNotThrow(() -> certificate.checkValidity(), file));
+        }
+    }
+
+    @Test
+    void aHostIsToldWhatItCanDo() {
+        Enrolment.join(
+                root.resolve("h"),
+                hostToken(),
+                new Applicant("h", Optional.empty(), Optional.empty(), List.of()),
+                Optional.empty());
+
+        new CommandRunner().fails("this machine is a host", "status --tls " + root.resolve("h"));
     }
 }

@@ -190,6 +190,11 @@ public final class Session implements ClusterAccess {
         if (named.isEmpty() && tls.isPresent()) {
             named = ClusterAddresses.in(tls.get()).metadata();
         }
+        if (named.isEmpty()
+                && tls().flatMap(TlsFiles::self).filter(self -> !self.isMember()).isPresent()) {
+            throw StorageException.invalid(
+                    "this machine is a host, which can only use its volumes: 'ashlar mount', 'attach' and 'doctor' work here. Run this command on a member, or first 'ashlar login' with a token");
+        }
         if (named.isEmpty()) {
             throw new StorageException(
                     ErrorCode.INVALID,

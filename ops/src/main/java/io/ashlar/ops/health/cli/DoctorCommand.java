@@ -2,6 +2,8 @@ package io.ashlar.ops.health.cli;
 
 import io.ashlar.common.config.ClusterAddresses;
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.config.Machine;
+import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
@@ -18,6 +20,7 @@ import io.ashlar.ops.health.doctor.CertificateCheck;
 import io.ashlar.ops.health.doctor.ClusterCheck;
 import io.ashlar.ops.health.doctor.MachineCheck;
 import io.ashlar.ops.machine.ClusterVersions;
+import io.ashlar.ops.machine.setup.AddressCheck;
 import io.ashlar.ops.report.Warning;
 import java.io.IOException;
 import java.net.Socket;
@@ -85,6 +88,17 @@ public final class DoctorCommand implements Callable<Integer> {
     }
 
     private void checkCluster() {
+        session.tls()
+                .flatMap(TlsFiles::self)
+                .flatMap(Machine::agent)
+                .flatMap(own -> AddressCheck.ofThisMachine().problem(own.host()))
+                .ifPresent(problem ->
+                        problems.add(
+                                new Warning(
+                                        "address",
+                                        "this machine",
+                                        problem
+                                                + ": correct the name, or replace the machine with 'ashlar join --replace NAME --address ADDRESS'")));
         checked.add("metadata peers");
         PeerSurvey survey = session.survey();
         try {

@@ -103,6 +103,7 @@ public final class MachineSetup {
             }
             if (!machine.isEnrolled() || !files.isRecorded()) {
                 files.requireNoOther();
+                checkAddress();
                 checkDevices();
                 Admission admission;
                 try (PortProbe _ = new PortProbe(addresses(plan.ports().all()))) {
@@ -115,6 +116,17 @@ public final class MachineSetup {
                 machine.account().run(admission.enrol());
             }
             files.writeMissing();
+        }
+    }
+
+    private void checkAddress() {
+        Optional<String> problem =
+                plan.isMember()
+                        ? AddressCheck.ofThisMachine().problem(plan.address())
+                        : Optional.empty();
+        if (problem.isPresent()) {
+            throw StorageException.invalid(
+                    problem.get() + ": give a permanent address of this machine with --address");
         }
     }
 

@@ -46,6 +46,7 @@ public final class ThisMachine {
                             .formatted(Reason.of(e)),
                     e);
         }
+        all.removeAll(AddressCheck.ofThisMachine().temporary());
         return only(all);
     }
 
