@@ -34,6 +34,17 @@ final class Announcements {
     /** How long a resync may take before volumes that are degraded get a message of their own. */
     static final Duration RESYNC_GRACE = SETTLE.multipliedBy(8);
 
+    /**
+     * A problem that has come back this often, each time within {@link #FLAP_WINDOW} of its
+     * announced end, is flapping.
+     */
+    private static final int FLAPS = 2;
+
+    private static final Duration FLAP_WINDOW = SETTLE.multipliedBy(240);
+
+    /** How long a flapping problem must be absent before its end is announced. */
+    private static final Duration FLAP_QUIET = SETTLE.multipliedBy(60);
+
     /** How long the resync after maintenance mode may take without a message. */
     private static final Duration AFTER_MAINTENANCE = Duration.ofHours(1);
 
@@ -86,6 +97,11 @@ final class Announcements {
     /** When each reminder was first seen. */
     private final Map<Reminder, Long> remindedSince = new HashMap<>();
 
+    /** How often the end of a problem was announced in a row, and when last. */
+    private record Endings(int count, long at) {}
+
+    private final Map<Announced, Endings> endings = new HashMap<>();
+
     /** Creates the state of a sender that has just taken over. */
     Announcements(long now) {
         startedAt = now;
@@ -108,6 +124,17 @@ final class Announcements {
                 differing.add(key);
             }
         }
+        seenAt.keySet().stream()
+                .filter(key -> !known.contains(key))
+                .forEach(key ->
+                        endings.merge(
+                                key,
+                                new Endings(1, now),
+                                (before, _) -> new Endings(before.count + 1, now)));
+        endings.entrySet()
+                .removeIf(one ->
+                        !known.contains(one.getKey())
+                                && now - one.getValue().at >= FLAP_WINDOW.toNanos());
         seenAt.keySet().retainAll(Set.copyOf(known));
         known.stream()
                 .filter(key -> !current.containsKey(key) && hasEnded(key, situation, now))
@@ -172,7 +199,9 @@ final class Announcements {
 
     /** Whether the absence of an announced problem proves its end. */
     private boolean hasEnded(Announced key, Situation situation, long now) {
+        boolean flaps = endings.getOrDefault(key, new Endings(0, 0)).count >= FLAPS;
         return !situation.hidden().test(key)
+                && (!flaps || now - seenAt.getOrDefault(key, startedAt) >= FLAP_QUIET.toNanos())
                 && now - startedAt >= REDISCOVERY.getOrDefault(key.kind(), Duration.ZERO).toNanos()
                 && (!key.kind().equals(ProblemKind.DEVICE_FILLING.id())
                         || now - seenAt.getOrDefault(key, startedAt) >= FILLING_MEMORY.toNanos());

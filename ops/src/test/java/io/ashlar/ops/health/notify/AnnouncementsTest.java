@@ -65,6 +65,22 @@ final class AnnouncementsTest {
     }
 
     @Test
+    void aProblemThatKeepsComingBackStaysOpenUntilItIsGoneForAWhile() {
+        List<List<Integer>> messages = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            messages.addAll(during(60, DOWN));
+            messages.addAll(during(60));
+        }
+        assertEquals(5, messages.size());
+        assertEquals(List.of(1, 0), messages.getLast());
+        assertEquals(List.of(List.of(0, 1)), during(15 * 60));
+
+        during(3600);
+        assertEquals(List.of(List.of(1, 0)), during(60, DOWN));
+        assertEquals(List.of(List.of(0, 1)), during(60));
+    }
+
+    @Test
     void aNewLeaderHasTimeToFindAStalledCopyAgain() {
         known = List.of(new Announced(ProblemKind.COPY_STALLED.id(), "db"));
         assertEquals(List.of(), during(15 * 60));
