@@ -52,13 +52,14 @@ final class ClusterDiagnosis {
     }
 
     private static String headline(VolumeFault.Kind kind, List<ServerId> servers, String subject) {
-        if (!subject.isEmpty()) {
-            return "clones need snapshot " + subject;
-        }
-        return (kind == VolumeFault.Kind.POWER_LOSS
-                        ? "after a power loss, volumes wait for "
-                        : "volumes depend on ")
-                + Count.list(servers);
+        return switch (kind) {
+            case NO_SOURCE -> "the source of a restore or import cannot be read";
+            case POWER_LOSS -> "after a power loss, volumes wait for " + Count.list(servers);
+            default ->
+                    subject.isEmpty()
+                            ? "volumes depend on " + Count.list(servers)
+                            : "clones need snapshot " + subject;
+        };
     }
 
     private void examine(ExaminedVolume volume) {
