@@ -406,6 +406,15 @@ public sealed interface Command {
     record RecordBackup(BackupRow backup, long job, long epoch) implements Command {}
 
     /**
+     * Removes the record of a volume's last good backup in a store, if it is of this snapshot.
+     *
+     * @param previous the newest backup that is left in that store, which takes its place
+     */
+    record ForgetBackup(
+            VolumeId volume, String store, SnapshotId snapshot, Optional<BackupRow> previous)
+            implements Command {}
+
+    /**
      * Starts the session of a runner, which is a process that runs backup jobs.
      *
      * @param runner a positive id chosen by the process
@@ -947,7 +956,8 @@ public sealed interface Command {
             String kind,
             String volume,
             UUID starter,
-            boolean createsVolume)
+            boolean createsVolume,
+            Optional<OperationRow.Details> details)
             implements Command {}
 
     /**

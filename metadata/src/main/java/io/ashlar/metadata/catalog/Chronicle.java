@@ -286,7 +286,9 @@ public final class Chronicle {
             case Event.Conditional e -> watch(e.change());
             case Event.RewriteUpdated e -> RewriteClusterEvents.updated(tables, e);
             case Event.RewriteEnded e -> RewriteClusterEvents.ended(tables, e);
-            case Event.BackupRecorded _,
+            case Event.OperationUpdated e -> JobClusterEvents.operationUpdated(tables, e);
+            case Event.BackupForgotten _,
+                    Event.BackupRecorded _,
                     Event.CertificatesReported _,
                     Event.ClusterFormed _,
                     Event.DeliveryRecorded _,
@@ -310,7 +312,6 @@ public final class Chronicle {
                     Event.NvmeAdvertised _,
                     Event.OperationCancelled _,
                     Event.OperationStarted _,
-                    Event.OperationUpdated _,
                     Event.PeerSettingsRecorded _,
                     Event.ReceiverAdded _,
                     Event.ReceiverRemoved _,

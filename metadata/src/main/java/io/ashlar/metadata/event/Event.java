@@ -364,6 +364,11 @@ public sealed interface Event {
      */
     record BackupRecorded(BackupRow backup, long job, long epoch) implements Event {}
 
+    /** The last good backup of a volume in a store was deleted. */
+    record BackupForgotten(
+            VolumeId volume, String store, SnapshotId snapshot, Optional<BackupRow> previous)
+            implements Event {}
+
     /** A runner's session began. Precondition: it had none. */
     record RunnerRegistered(long runner, String name) implements Event {}
 

@@ -75,7 +75,8 @@ final class EventLevels {
                     15;
             case Event.SourceChanged _, Event.SourceAbandoned _ -> 16;
             case Event.VerificationChanged _, Event.EncryptionConfigured _ -> V0_4_0;
-            case Event.TokenRenewed _, Event.FreezeRecorded _ -> V0_4_0;
+            case Event.OperationStarted e when e.operation().row().details().isPresent() -> V0_4_0;
+            case Event.BackupForgotten _, Event.TokenRenewed _, Event.FreezeRecorded _ -> V0_4_0;
             case Event.Overridden e when e.needsSource() -> V0_4_0;
             case Event.ClusterFormed e -> Math.max(1, e.versionLevel());
             case Event.VersionRaised e -> e.versionLevel();

@@ -2,11 +2,13 @@ package io.ashlar.metadata.model;
 
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -32,6 +34,7 @@ public record BackupRow(
     public record InStore(SnapshotId snapshot, long atMillis, String store) {}
 
     private static final int MAX_OTHER_STORES = 15;
+    private static final Duration RECENT = Duration.ofDays(7);
 
     /** Copies the list. */
     public BackupRow {
@@ -59,5 +62,44 @@ public record BackupRow(
                         .toList();
         return new BackupRow(
                 volume, newest.snapshot, newest.atMillis, newest.store, newest.name, others);
+    }
+
+    /** Whether the last good backup in a store is of this snapshot. */
+    public boolean isOf(String location, SnapshotId id) {
+        return inEachStore().stream()
+                .anyMatch(one -> one.store.equals(location) && one.snapshot.equals(id));
+    }
+
+    /**
+     * Returns what is left without one store. The names of other stores' backups are not recorded.
+     */
+    public Optional<BackupRow> without(String location) {
+        List<InStore> left =
+                inEachStore().stream().filter(one -> !one.store.equals(location)).toList();
+        return left.stream()
+                .findFirst()
+                .map(first ->
+                        new BackupRow(
+                                volume,
+                                first.snapshot,
+                                first.atMillis,
+                                first.store,
+                                first.store.equals(store) ? name : "",
+                                left.subList(1, left.size())));
+    }
+
+    /** Whether it is at most a week old, or two periods of one of the volume's schedules. */
+    public boolean isRecent(long nowMillis, Supplier<List<JobRow>> schedules) {
+        long age = nowMillis - atMillis;
+        return age <= RECENT.toMillis()
+                || schedules.get().stream().anyMatch(job -> age <= 2 * job.recurrence().millis());
+    }
+
+    /** Whether a volume should have backups, unless it is a replica. */
+    public static boolean isNeededBy(VolumeRow volume) {
+        return volume.live()
+                && !"none".equals(volume.labels().get("backup"))
+                && !DrillVolume.isName(volume.name())
+                && !volume.labels().containsKey(SystemLabel.REPLICATION_TEST.key());
     }
 }

@@ -181,7 +181,11 @@ public enum NewsKind {
      * A snapshot is only crash-consistent, because its freeze failed. Fields: volume, other (its
      * name), text (the reason).
      */
-    FREEZE_FAILED;
+    FREEZE_FAILED,
+    /**
+     * A job of the API failed. Fields: volume, server, other (the job's kind), text (the error).
+     */
+    JOB_FAILED;
 
     /** Whether the field "other" has the name of the token that made the change, if one did. */
     public boolean namesToken() {

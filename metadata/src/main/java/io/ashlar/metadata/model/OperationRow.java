@@ -3,6 +3,7 @@ package io.ashlar.metadata.model;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.value.Copy;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -13,8 +14,10 @@ import java.util.UUID;
  * @param fingerprint a hash of its request
  * @param attempt the number of its latest attempt, from 1
  * @param progress the completed fraction, from 0 to 1
- * @param result opaque text of at most {@link #MAX_RESULT_BYTES} in UTF-8
+ * @param result opaque text of at most {@link #MAX_RESULT_BYTES} in UTF-8. While it runs, what it
+ *     waits for
  * @param error the reason why it failed; while it runs, the mark of a cancellation
+ * @param details empty if it was started before the upgrade from 0.3.0 was finalized
  */
 public record OperationRow(
         UUID id,
@@ -28,7 +31,8 @@ public record OperationRow(
         String result,
         Optional<ErrorCode> error,
         long createdAtMillis,
-        long updatedAtMillis) {
+        long updatedAtMillis,
+        Optional<Details> details) {
 
     /** A running operation that is not updated for this long counts as interrupted. */
     public static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -41,6 +45,27 @@ public record OperationRow(
 
     /** The beginning of the result of an operation that has failed because it was cancelled. */
     public static final String CANCELLED = "the job was cancelled";
+
+    /** The kind that reverts a volume. */
+    public static final String REVERT = "revertVolume";
+
+    /** The kind that restores a backup, and may create its volume. */
+    public static final String RESTORE = "restoreBackup";
+
+    /**
+     * Who has started an operation, and on what.
+     *
+     * @param actor as in the audit log
+     * @param subject the names of the objects by their kind, such as {@code server} or {@code
+     *     store}
+     * @param waitsOnly whether the cluster does the work, which a cancellation then does not stop
+     */
+    public record Details(String actor, Map<String, String> subject, boolean waitsOnly) {
+        /** Copies and sorts the subject. */
+        public Details {
+            subject = Labels.sorted(subject);
+        }
+    }
 
     /** The state of the latest attempt. */
     public enum State {

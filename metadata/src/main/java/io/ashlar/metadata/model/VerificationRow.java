@@ -112,6 +112,18 @@ public record VerificationRow(
         public boolean isInaccessible() {
             return count == 0;
         }
+
+        /**
+         * Describes the damage of one of the volume's backups. Only the first ones are known by
+         * name.
+         */
+        public Optional<String> describe(String backup) {
+            if (backups.contains(backup)) {
+                return Optional.of("damaged: " + cause);
+            }
+            return Optional.of("possibly damaged: " + cause)
+                    .filter(_ -> isInaccessible() || count > backups.size());
+        }
     }
 
     /** Copies the list. */

@@ -288,7 +288,10 @@ public final class Schema {
                     "operations",
                     KeyFormat.TOKEN_KEY,
                     message(StoredOperation.class),
-                    StorageFormat.NVME_AND_API);
+                    stored ->
+                            stored.row().details().isPresent()
+                                    ? StorageFormat.SAFE_DEFAULTS
+                                    : StorageFormat.NVME_AND_API);
 
     /** Maps an operation's id to its token: an index over {@link #OPERATIONS}. */
     public static final TableSpec<UUID, Long> OPERATION_OWNERS =

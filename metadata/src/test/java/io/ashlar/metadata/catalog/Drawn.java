@@ -169,7 +169,13 @@ public final class Drawn {
                             name, Map.of("k" + upTo(3), token), Set.of("k" + upTo(4)));
             case 9 ->
                     new Command.StartOperation(
-                            operation, 1, "revert", name, new UUID(5, upTo(2)), false);
+                            operation,
+                            1,
+                            "revert",
+                            name,
+                            new UUID(5, upTo(2)),
+                            false,
+                            Optional.empty());
             case 10 ->
                     new Command.UpdateOperation(
                             new OperationAttempt(operation, 1 + upTo(2)),

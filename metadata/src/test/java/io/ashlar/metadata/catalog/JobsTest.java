@@ -474,6 +474,25 @@ class JobsTest extends CatalogFixture {
         assertEquals(List.of(), otherStores(command));
     }
 
+    @Test
+    void aDeletedBackupIsNoLongerTheLastOne() {
+        VolumeId volume = new VolumeId(1);
+        BackupRow local = new BackupRow(volume, new SnapshotId(1), now, "/local", "a", List.of());
+        BackupRow remote = new BackupRow(volume, new SnapshotId(2), now, "/remote", "b", List.of());
+        BackupRow both = remote.after(Optional.of(local));
+        tables.put(Schema.BACKUPS, volume, both);
+
+        done(new Command.ForgetBackup(volume, "/remote", local.snapshot(), Optional.empty()));
+        assertEquals(both, tables.backups().require(volume));
+        BackupRow earlier = new BackupRow(volume, local.snapshot(), now, "/remote", "a", List.of());
+        done(new Command.ForgetBackup(volume, "/remote", remote.snapshot(), Optional.of(earlier)));
+        assertEquals(earlier.after(Optional.of(local)), tables.backups().require(volume));
+        done(new Command.ForgetBackup(volume, "/remote", earlier.snapshot(), Optional.empty()));
+        assertEquals(local.inEachStore(), tables.backups().require(volume).inEachStore());
+        done(new Command.ForgetBackup(volume, "/local", local.snapshot(), Optional.empty()));
+        assertEquals(Optional.empty(), tables.backups().get(volume));
+    }
+
     private List<BackupRow.InStore> otherStores(Command record) {
         Event event = Cluster.eventOf(Planner.plan(tables, LeaderView.NOTHING, record)).unwrapped();
         return ((Event.BackupRecorded) event).backup().otherStores();

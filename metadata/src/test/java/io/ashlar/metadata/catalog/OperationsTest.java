@@ -45,7 +45,7 @@ class OperationsTest {
                 token,
                 operation,
                 new Command.StartOperation(
-                        id(operation), 1, "restore", volume, id(starter), false));
+                        id(operation), 1, "restore", volume, id(starter), false, Optional.empty()));
     }
 
     private boolean starts(long operation, long starter) {
@@ -115,7 +115,10 @@ class OperationsTest {
     void aVolumeHasOneOperationAndAnInterruptedOneStaysFenced() {
         long other = cluster.token("other", Role.VOLUMES, "", Quota.NONE);
         Command second =
-                as(other, new Command.StartOperation(id(2), 1, "revert", "a-db", id(1), false));
+                as(
+                        other,
+                        new Command.StartOperation(
+                                id(2), 1, "revert", "a-db", id(1), false, Optional.empty()));
         Event concurrent = cluster.plan(second);
         starts(1, 1);
         assertFalse(cluster.applies(concurrent));
@@ -146,10 +149,16 @@ class OperationsTest {
         long other = cluster.token("other", Role.VOLUMES, "", Quota.NONE);
         cluster.refused(
                 INVALID,
-                as(token, new Command.StartOperation(id(1), 2, "restore", "a-db", id(1), false)));
+                as(
+                        token,
+                        new Command.StartOperation(
+                                id(1), 2, "restore", "a-db", id(1), false, Optional.empty())));
         cluster.refused(
                 INVALID,
-                as(other, new Command.StartOperation(id(1), 1, "restore", "a-db", id(1), false)));
+                as(
+                        other,
+                        new Command.StartOperation(
+                                id(1), 1, "restore", "a-db", id(1), false, Optional.empty())));
         assertEquals(List.of(), list(new Query.ListOperations(Optional.of(id(1)), other)));
         assertEquals(all(), list(new Query.ListOperations(Optional.of(id(1)))));
     }

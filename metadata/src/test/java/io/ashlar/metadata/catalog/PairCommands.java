@@ -152,7 +152,9 @@ final class PairCommands {
                                         "",
                                         1))),
                 new Command.RecordAction("volume.export", name, "", Optional.empty()),
-                withToken(new Command.StartOperation(ID, 1, "revert", name, ID, false)),
+                withToken(
+                        new Command.StartOperation(
+                                ID, 1, "revert", name, ID, false, Optional.empty())),
                 // These two come from an attempt that was taken over.
                 new Command.UpdateRewrite(
                         id, ID, RewriteProgress.preparing(RewriteProgress.Undo.NONE), List.of()),
@@ -294,6 +296,8 @@ final class PairCommands {
                                 cluster.db, cluster.source.id(), now, "/store", "b", List.of()),
                         0,
                         0),
+                new Command.ForgetBackup(
+                        cluster.db, "/store", cluster.source.id(), Optional.empty()),
                 new Command.RegisterRunner(2, "second"),
                 new Command.RemoveRunner(PairCluster.RUNNER, true),
                 new Command.ReportCertificates(

@@ -342,6 +342,37 @@ class RewritesTest {
     }
 
     @Test
+    void aJobWhoseRewriteHasFinishedHasSucceededEvenWithoutItsReport() {
+        long token = cluster.token("ci", Role.VOLUMES, "", Quota.NONE);
+        cluster.accepted(
+                ApiCluster.as(
+                        token,
+                        new Command.StartOperation(
+                                first.id,
+                                1,
+                                OperationRow.RESTORE,
+                                "db",
+                                first.id,
+                                false,
+                                Optional.of(new OperationRow.Details("", Map.of(), false)))));
+        cluster.accepted(first.startRestore(PREVIOUS, RewriteProgress.Undo.SNAPSHOT));
+        cluster.snapshot(db, PREVIOUS);
+        cluster.accepted(first.write());
+        cluster.now += OperationRow.TIMEOUT.toMillis();
+        Supplier<OperationRow> job =
+                () ->
+                        ((Answer.Operations)
+                                        cluster.catalog.ask(
+                                                new Query.ListOperations(Optional.of(first.id))))
+                                .operations()
+                                .getFirst();
+        assertTrue(job.get().interrupted(cluster.now));
+
+        cluster.accepted(first.end(End.FINISHED));
+        assertEquals(OperationRow.State.SUCCEEDED, job.get().state());
+    }
+
+    @Test
     void aRepeatedJobMayCreateItsVolumeAgainButNeverTakesAnother() {
         long token = cluster.token("ci", Role.VOLUMES, "", Quota.NONE);
         for (boolean creates : List.of(true, false)) {
@@ -350,14 +381,26 @@ class RewritesTest {
                     ApiCluster.as(
                             token,
                             new Command.StartOperation(
-                                    job, 1, "job", "db", UUID.randomUUID(), creates)));
+                                    job,
+                                    1,
+                                    "job",
+                                    "db",
+                                    UUID.randomUUID(),
+                                    creates,
+                                    Optional.empty())));
             cluster.now += OperationRow.TIMEOUT.toMillis() + 1;
             cluster.accepted(new Command.DeleteVolume("db", true));
             cluster.accepted(
                     ApiCluster.as(
                             token,
                             new Command.StartOperation(
-                                    job, 1, "job", "db", UUID.randomUUID(), creates)));
+                                    job,
+                                    1,
+                                    "job",
+                                    "db",
+                                    UUID.randomUUID(),
+                                    creates,
+                                    Optional.empty())));
             cluster.make("db");
 
             Answer end =

@@ -53,6 +53,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -99,7 +100,13 @@ class TokensTest {
                         new BackupRow(id, snapshot, 1, "/store", "b", List.of()), 0, 0),
                 new Command.RecordRequest(name, "a handover was requested"),
                 new Command.StartOperation(
-                        UUID.randomUUID(), 1, "restore", name, UUID.randomUUID(), false),
+                        UUID.randomUUID(),
+                        1,
+                        "restore",
+                        name,
+                        UUID.randomUUID(),
+                        false,
+                        Optional.empty()),
                 new Command.DeleteSnapshot(name, "s"),
                 new Command.RenameVolume(name + "2", "a-renamed", false),
                 new Command.DeleteVolume(name, true, true));

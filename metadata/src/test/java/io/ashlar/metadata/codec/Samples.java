@@ -451,7 +451,8 @@ public final class Samples {
                     "full",
                     Optional.of(ErrorCode.OVER_QUOTA),
                     AT,
-                    AT + 1);
+                    AT + 1,
+                    Optional.empty());
 
     private static final ScheduleSettings SELECTED_BACKUPS =
             ScheduleSettings.ofBackups(
@@ -838,7 +839,9 @@ public final class Samples {
                         List.of(MachineSamples.SEALED), List.of(MachineSamples.RESEALED)),
                 new Event.MachinesChanged(
                         2, MachineSamples.REPLACING, Optional.empty(), "new keys"),
-                new Event.EncryptionConfigured(ENCRYPTION));
+                new Event.EncryptionConfigured(ENCRYPTION),
+                new Event.BackupForgotten(
+                        VOLUME, "/store", BACKUP.snapshot(), Optional.of(BACKUP)));
     }
 
     static List<Command> commands() {
@@ -956,7 +959,8 @@ public final class Samples {
                         Optional.empty(),
                         new Command.DeleteVolume("db", false)),
                 new Command.RecordRequest("db", "handover"),
-                new Command.StartOperation(UUID_1, -5, "restore", "db", new UUID(3, 4), false),
+                new Command.StartOperation(
+                        UUID_1, -5, "restore", "db", new UUID(3, 4), false, Optional.empty()),
                 new Command.UpdateOperation(
                         ATTEMPT,
                         OperationRow.State.FAILED,
@@ -966,7 +970,8 @@ public final class Samples {
                 new Command.CreateVolume(UUID_1, "db", 1L << 30, 0, POLICY).withLabels(LABELS),
                 new Command.CloneSnapshot(UUID_1, "db", "s", "copy", 0, POLICY).withLabels(LABELS),
                 new Command.DeleteVolume("db", true).expecting(VOLUME),
-                new Command.StartOperation(UUID_1, 1, "restore", "db", UUID_1, true),
+                new Command.StartOperation(
+                        UUID_1, 1, "restore", "db", UUID_1, true, Optional.empty()),
                 new Command.StartRewrite(REWRITE, 7, true),
                 new Command.UpdateRewrite(VOLUME, UUID_1, REWRITE.progress(), List.of(4096L, 0L)),
                 new Command.EndRewrite(VOLUME, UUID_1, RewriteRow.End.FINISHED),
@@ -1138,7 +1143,18 @@ public final class Samples {
                 MachineSamples.ANNOUNCEMENT,
                 new Command.Reseal(
                         List.of(MachineSamples.SEALED), List.of(MachineSamples.RESEALED)),
-                new Command.ConfigureEncryption(ENCRYPTION));
+                new Command.ConfigureEncryption(ENCRYPTION),
+                new Command.ForgetBackup(VOLUME, "/store", BACKUP.snapshot(), Optional.of(BACKUP)),
+                new Command.StartOperation(
+                        UUID_1,
+                        1,
+                        "drain",
+                        "",
+                        UUID_1,
+                        false,
+                        Optional.of(
+                                new OperationRow.Details(
+                                        "token:a", Map.of("server", "s1"), true))));
     }
 
     private static final ServerReport REPORT =

@@ -25,7 +25,7 @@ final class HelpGroups {
                             "snapshot store backup source replication remote rewrite hold encryption"),
                     new Group(
                             "Monitor and diagnose",
-                            "status explain doctor events audit notify top df console support-bundle"),
+                            "status safety explain doctor events audit notify top df console support-bundle"),
                     new Group(
                             "Manage servers",
                             "machine secret cluster server metadata device mirror balance settings resume"),

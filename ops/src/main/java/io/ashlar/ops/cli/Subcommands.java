@@ -16,6 +16,7 @@ import io.ashlar.ops.health.cli.DoctorCommand;
 import io.ashlar.ops.health.cli.EventsCommand;
 import io.ashlar.ops.health.cli.ExplainCommand;
 import io.ashlar.ops.health.cli.NotifyCommands;
+import io.ashlar.ops.health.cli.SafetyCommand;
 import io.ashlar.ops.health.cli.StatusCommand;
 import io.ashlar.ops.health.cli.TopCommand;
 import io.ashlar.ops.host.cli.AttachCommand;
@@ -120,6 +121,7 @@ final class Subcommands {
         all.put("audit", () -> new AuditCommand(session));
         all.put("notify", () -> new NotifyCommands(session));
         all.put("top", () -> new TopCommand(session));
+        all.put("safety", () -> new SafetyCommand(session));
         all.put("df", () -> new DfCommand(session));
         all.put("console", () -> new ConsoleCommand(session));
         all.put("api", () -> new ApiCommand(session));

@@ -85,6 +85,14 @@ public record EventsReport(List<Event> events) implements Report {
             case SNAPSHOT_FAILED ->
                     "snapshot %s@%s was not taken: %s"
                             .formatted(row.volume(), row.other(), row.text());
+            case JOB_FAILED ->
+                    "the job %s%s failed: %s"
+                            .formatted(
+                                    row.other(),
+                                    (row.volume() + row.server()).isEmpty()
+                                            ? ""
+                                            : " of " + row.volume() + row.server(),
+                                    row.text());
             case FREEZE_FAILED ->
                     "snapshot %s@%s is only crash-consistent: %s"
                             .formatted(row.volume(), row.other(), row.text());

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.DoubleConsumer;
 import java.util.stream.Collectors;
 
 /**
@@ -187,12 +188,16 @@ public record MirrorMoves(MetadataClient metadata) {
      * Waits until a draining device has no mirrors. Throws if the drain is undone or cannot
      * complete.
      */
-    public void awaitDrained(DeviceId device, Wait wait) {
+    public void awaitDrained(DeviceId device, Wait wait, DoubleConsumer progress) {
+        long most = 0;
         while (true) {
             Answer.Servers servers = Answers.retryWhileUnavailable(metadata::listServers);
-            if (servers.mirrorsOn(one -> one.id().equals(device)) == 0) {
+            long left = servers.mirrorsOn(one -> one.id().equals(device));
+            if (left == 0) {
                 return;
             }
+            most = Math.max(most, left);
+            progress.accept(1 - (double) left / most);
             DeviceRow row =
                     servers.devices().stream()
                             .filter(one -> one.id().equals(device))
@@ -220,13 +225,17 @@ public record MirrorMoves(MetadataClient metadata) {
         }
     }
 
-    /** Like {@link #awaitDrained(DeviceId, Wait)}, for all devices of a server. */
-    public void awaitDrained(ServerId server, Wait wait) {
+    /** Like {@link #awaitDrained(DeviceId, Wait, DoubleConsumer)}, for all devices of a server. */
+    public void awaitDrained(ServerId server, Wait wait, DoubleConsumer progress) {
+        long most = 0;
         while (true) {
             Answer.Servers servers = serversWithProblems();
-            if (servers.mirrorsOn(device -> device.server().equals(server)) == 0) {
+            long left = servers.mirrorsOn(device -> device.server().equals(server));
+            if (left == 0) {
                 return;
             }
+            most = Math.max(most, left);
+            progress.accept(1 - (double) left / most);
             if (servers.server(server).filter(ServerRow::draining).isEmpty()) {
                 throw new StorageException(
                         ErrorCode.CONFLICT, "server '" + server + "' is no longer being drained");

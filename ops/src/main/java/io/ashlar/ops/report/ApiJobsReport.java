@@ -4,7 +4,9 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.OperationRow;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The jobs of the management API, oldest first. */
 public record ApiJobsReport(List<Row> jobs) implements Report {
@@ -21,7 +23,10 @@ public record ApiJobsReport(List<Row> jobs) implements Report {
             String state,
             Optional<String> phase,
             boolean cancelled,
-            double progress) {
+            double progress,
+            Optional<String> actor,
+            Map<String, String> subject,
+            Optional<String> waitsFor) {
         /** Describes an operation at this time of the metadata leader's clock. */
         public static Row of(OperationRow row, long nowMillis) {
             boolean interrupted = row.interrupted(nowMillis);
@@ -33,7 +38,15 @@ public record ApiJobsReport(List<Row> jobs) implements Report {
                     Optional.of(phaseOf(row))
                             .filter(_ -> row.state() == OperationRow.State.RUNNING && !interrupted),
                     row.cancelled(),
-                    row.progress());
+                    row.progress(),
+                    row.details().map(OperationRow.Details::actor),
+                    row.details().map(OperationRow.Details::subject).orElse(Map.of()),
+                    Optional.of(row.result())
+                            .filter(text ->
+                                    row.state() == OperationRow.State.RUNNING
+                                            && !interrupted
+                                            && !row.queued()
+                                            && !text.isEmpty()));
         }
 
         private static String phaseOf(OperationRow row) {
@@ -54,14 +67,20 @@ public record ApiJobsReport(List<Row> jobs) implements Report {
 
     @Override
     public String text() {
-        TextTable table = new TextTable("ID", "KIND", "VOLUME", "STATE", "PROGRESS");
+        TextTable table =
+                new TextTable("ID", "KIND", "VOLUME", "STATE", "PROGRESS", "ACTOR", "SUBJECT");
         for (Row job : jobs) {
             table.row(
                     job.id,
                     job.kind,
                     job.volume.orElse(""),
                     job.phase.orElse(job.cancelled ? "cancelled" : job.state),
-                    (int) (100 * job.progress) + "%");
+                    (int) (100 * job.progress) + "%",
+                    job.actor.orElse(""),
+                    job.subject.entrySet().stream()
+                            .filter(one -> !one.getKey().equals("volume"))
+                            .map(Object::toString)
+                            .collect(Collectors.joining(" ")));
         }
         return table.toString();
     }

@@ -94,9 +94,8 @@ public final class SnapshotCreation {
      * repetition of the request may have reported them as taken.
      */
     public SnapshotsReport runRepeatable(List<SnapshotName> names) {
-        List<SnapshotRow> planned = plan(names);
         try {
-            return awaitTaken(names, planned);
+            return awaitTaken(names, planAgain(names));
         } catch (AbortedException e) {
             throw new StorageException(
                     ErrorCode.CONFLICT, e.getMessage() + "; try again with a new key", e);
@@ -108,6 +107,19 @@ public final class SnapshotCreation {
                     e.code(),
                     e.getMessage() + "; it may still be taken: repeat the request with its key",
                     e);
+        }
+    }
+
+    /** The metadata group refuses the repetition of a request whose snapshots were aborted. */
+    private List<SnapshotRow> planAgain(List<SnapshotName> names) throws AbortedException {
+        try {
+            return plan(names);
+        } catch (StorageException e) {
+            Optional<String> failure =
+                    e.code() == ErrorCode.CONFLICT
+                            ? recent(NewsKind.SNAPSHOT_FAILED, names)
+                            : Optional.empty();
+            throw new AbortedException(e.getMessage() + ": " + failure.orElseThrow(() -> e));
         }
     }
 

@@ -48,6 +48,8 @@ public record LastBackup(String name, String store, String at, long ageSeconds) 
     }
 
     String text() {
-        return "%s ago: %s in %s".formatted(SnapshotsReport.age(ageSeconds), name, store);
+        return "%s ago: %s in %s"
+                .formatted(
+                        SnapshotsReport.age(ageSeconds), name.isEmpty() ? "a backup" : name, store);
     }
 }

@@ -110,10 +110,12 @@ class AccessTest {
             getServer vVOA
             removeServer A
             drainServer OA {'draining':false}
+            evacuateServer OA
             enterMaintenance OA {'period':'8d'}
             exitMaintenance OA {'noWait':true}
             removeDevice A
             drainDevice OA {'draining':false}
+            evacuateDevice OA
             setDeviceClass OA {'deviceClass':'ssd'}
             listEvents pvPVOA
             streamEvents pvPVOA
@@ -150,6 +152,8 @@ class AccessTest {
             unpublishAll PVOA
             cloneVolume PVOA {'name':'a-new'}
             getCapacity pvPVOA
+            getUndeletePeriod pvPVOA
+            getSafety vVOA
             findSnapshots pvPVOA
             getSnapshotGroup pvPVOA
             changeSnapshotLabels PVOA {}

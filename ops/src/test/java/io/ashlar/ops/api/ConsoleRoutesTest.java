@@ -84,9 +84,12 @@ class ConsoleRoutesTest {
     void aTenantSeesOnlyItsOwnRatesAndBackups() throws IOException {
         List<ServerReport.VolumeUse> rates = new ArrayList<>();
         for (String name : List.of("a-1", "b-1")) {
-            Files.createDirectory(store.resolve(name));
+            Files.writeString(
+                    Files.createDirectories(store.resolve(name + "/backups")).resolve("monday"),
+                    "");
             rates.add(new ServerReport.VolumeUse(name, 1, 1, 1, 1, 1, 0, 4096));
         }
+        Files.createDirectory(store.resolve("a-pruned"));
         api.cluster.report(1, rates);
         assertEquals(List.of("a-1"), tenant.list("/v1/backup-stores/main/volumes", "name"));
         assertEquals(

@@ -104,6 +104,7 @@ public final class AuditedCommands {
             backup schedules ->
             balance ->
             df ->
+            safety ->
             encryption show ->
             events ->
             explain db ->
@@ -159,7 +160,7 @@ public final class AuditedCommands {
             store copy main spare db -> store.copy backup.create
             bench db --seconds 1 ->
             backup prune db --keep 1 --store main -> backup.delete
-            backup delete db@b --yes --store spare -> backup.delete
+            backup delete db@b --yes --store spare -> backup.delete backup.forget
             backup schedule db --every 1d --store main -> backup.schedule
             backup run db --store main
             backup run db --store main -> backup.run

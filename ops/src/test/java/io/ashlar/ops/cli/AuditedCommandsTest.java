@@ -120,7 +120,13 @@ class AuditedCommandsTest extends CommandRunner {
                         Optional.empty(),
                         Optional.empty(),
                         new Command.StartOperation(
-                                JOB, 7, "revertVolume", "imported", UUID.randomUUID(), false),
+                                JOB,
+                                7,
+                                "revertVolume",
+                                "imported",
+                                UUID.randomUUID(),
+                                false,
+                                Optional.empty()),
                         ""));
         cluster.accept(new Command.RegisterRunner(1, "runner"));
         UUID id = UUID.randomUUID();

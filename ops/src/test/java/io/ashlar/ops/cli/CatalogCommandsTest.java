@@ -50,6 +50,7 @@ class CatalogCommandsTest {
             snapshot revert: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot
             snapshot schedule: SetSchedule
             snapshot unschedule: RemoveSchedule
+            backup delete: ForgetBackup
             backup create: PlanSnapshots HoldSnapshot RecordBackup ReleaseHold DeleteSnapshot
             backup restore: CreateFromSource RemoveSource StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule ProtectJob AdoptIdentity ChangeSettings
             backup restore-all: CreateFromSource RemoveSource StartRewrite UpdateRewrite EndRewrite CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule ProtectJob AdoptIdentity ChangeSettings SetSelector ApplySelectors Configure ConfigureDeletion CreateToken RenewToken AddReceiver
@@ -137,10 +138,10 @@ class CatalogCommandsTest {
             csi-share, secret list, host-key list, host-key show, backup serve, source list, source wait,
             snapshot diff, snapshot list, snapshot mark, snapshot schedules,
             notify list, store kit, store list, store rewind, store show, login, logout, support-bundle,
-            backup claims, backup delete, backup list, backup prune, backup release,
+            backup claims, backup list, backup prune, backup release,
             backup schedules, backup tables, rewrite list, hold list, job list,
             bench, detach, server list, status, explain, doctor, events, audit,
-            encryption show, encryption kit, top, df, console,
+            encryption show, encryption kit, top, df, safety, console,
             device adopt, device describe, device export, device grow, device inspect, device replace,
             device verify, balance, token list, metadata add, metadata check, metadata export,
             metadata import, metadata override, metadata readdress, metadata rebuild,

@@ -46,7 +46,7 @@ class CommandStyleTest extends OnFakeSite {
                     "device (adopt|describe|grow|inspect|replace|set-class)",
                     "metadata (add|check|export|import|override|readdress|rebuild|transfer)",
                     "remote (add|set)|token (create|renew|revoke)|config (check|example|init)",
-                    "init|detach|status|explain|audit|doctor|resume|df|balance|settings|completion|names",
+                    "init|detach|status|explain|audit|doctor|resume|df|safety|balance|settings|completion|names",
                     // These run for as long as the user wants.
                     "backup serve|agent|attach|api|csi(-failover|-share)?|runner|console|dev|train|bench|events|top");
 

@@ -112,7 +112,7 @@ class LoginTest extends CommandRunner {
                     "volume (import|export|rekey|override)|snapshot diff|server remove|mirror move",
                     "backup (claims|prune|release|repair|restore-all|serve|tables)|device (remove|set-class)",
                     "replication (add|create|delete|demote|promote|rejoin|set|test)",
-                    "metadata (add|export|remove|transfer)|bench|doctor|resume|console|settings",
+                    "metadata (add|export|remove|transfer)|bench|doctor|safety|resume|console|settings",
                     "(remote|rewrite|source|hold|token|cluster|host-key|secret|encryption) .*",
                     "store (?!list).*|machine (?!list|adopt).*|support-bundle|notify .*");
 

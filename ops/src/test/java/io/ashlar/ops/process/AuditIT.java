@@ -6,6 +6,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.AuditEntry;
 import io.ashlar.metadata.model.AuditFilter;
 import io.ashlar.metadata.model.AuditRow;
+import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.cli.AuditedCommands;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -54,6 +55,12 @@ class AuditIT {
     }
 
     private String run(String line) {
+        if (line.startsWith("volume handover")) {
+            // A volume without a client loses its coordinator after a second.
+            try (BulkClient _ = cluster.attach("server-1", "db")) {
+                return cluster.ashlar(line.split(" "));
+            }
+        }
         return line.endsWith(" !")
                 ? cluster.ashlarFails(line.replace(" !", "").split(" "))
                 : cluster.ashlar(line.split(" "));

@@ -30,7 +30,7 @@ class CopyOperationTest {
                     "audit|(secret|encryption) .*",
                     "machine (adopt|list|revoke-token|set|token|tokens)",
                     "init|agent|login|logout|mount|unmount|csi-failover|csi-share",
-                    "bench|attach|detach|release|relay|status|explain|doctor|resume|events|top|df|balance",
+                    "bench|attach|detach|release|relay|status|explain|doctor|resume|events|top|df|safety|balance",
                     "console|support-bundle|dev|completion|names|help|train");
 
     /** The commands whose copies are those of a tested command: transfers, moves and restores. */

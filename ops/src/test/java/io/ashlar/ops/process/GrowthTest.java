@@ -27,7 +27,7 @@ class GrowthTest {
                     "device (drain|undrain|set-class)|server maintenance .*|cluster .*",
                     "backup (claims|restore-all)|replication add|rewrite abandon",
                     "attach|detach|release|relay|mount|unmount|bench|api|csi(-failover|-share)?|runner|console|top|doctor",
-                    "support-bundle|backup serve");
+                    "support-bundle|backup serve|safety");
 
     /** The commands that need a damaged cluster or an encrypted volume. */
     private static final List<String> NOT_MEASURED =

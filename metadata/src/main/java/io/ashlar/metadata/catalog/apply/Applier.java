@@ -103,6 +103,7 @@ public final class Applier {
             case Event.JobNotStarted e -> JobChanges.notStarted(tables, e);
             case Event.JobEnded e -> JobChanges.ended(tables, e);
             case Event.BackupRecorded e -> JobChanges.recorded(tables, e);
+            case Event.BackupForgotten e -> JobChanges.forgotten(tables, e);
             case Event.RunnerRegistered e -> JobChanges.registered(tables, e);
             case Event.RunnerRemoved e -> JobChanges.removed(tables, e);
             case Event.OriginLeft e -> CloneReferences.originLeft(tables, e);

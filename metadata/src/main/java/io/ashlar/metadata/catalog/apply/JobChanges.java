@@ -97,6 +97,22 @@ final class JobChanges {
         return Outcome.DONE;
     }
 
+    static Outcome forgotten(Tables tables, Event.BackupForgotten e) {
+        Optional<BackupRow> row =
+                tables.backups().get(e.volume()).filter(last -> last.isOf(e.store(), e.snapshot()));
+        if (row.isEmpty()) {
+            return new Stale("another backup was recorded meanwhile");
+        }
+        Optional<BackupRow> others = row.get().without(e.store());
+        e.previous()
+                .map(previous -> previous.after(others))
+                .or(() -> others)
+                .ifPresentOrElse(
+                        left -> tables.put(Schema.BACKUPS, e.volume(), left),
+                        () -> tables.remove(Schema.BACKUPS, e.volume()));
+        return Outcome.DONE;
+    }
+
     static Outcome registered(Tables tables, Event.RunnerRegistered e) {
         if (tables.runners().get(e.runner()).isPresent()) {
             return new Stale("runner " + e.runner() + " is registered");

@@ -166,6 +166,8 @@ final class CommandRules {
             case Command.RequestDrill c -> recorded("backup.drill", job(c.job()));
             case Command.StartDrill c ->
                     recorded("backup.drill", job(c.run().job())).often().by(RUNNER);
+            case Command.ForgetBackup c ->
+                    recorded("backup.forget", name(c.volume())).with("store", c.store());
             case Command.RecordBackup c ->
                     recorded("backup.create", name(c.backup().volume()) + "@" + c.backup().name())
                             .with("store", c.backup().store())

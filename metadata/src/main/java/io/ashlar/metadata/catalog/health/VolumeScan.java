@@ -4,10 +4,9 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.VolumeSchedules;
-import io.ashlar.metadata.model.DrillVolume;
+import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
-import io.ashlar.metadata.model.SystemLabel;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
@@ -26,7 +25,6 @@ import java.util.stream.Collectors;
 public final class VolumeScan {
     public static final int PAGE = 256;
 
-    private static final Duration RECENT = Duration.ofDays(7);
     private static final Duration PAGE_INTERVAL = Duration.ofSeconds(1);
 
     private static final int MAX_NAMED = 5;
@@ -119,22 +117,16 @@ public final class VolumeScan {
     }
 
     private static boolean needsBackup(TablesView tables, VolumeRow volume) {
-        return volume.live()
-                && !"none".equals(volume.labels().get("backup"))
-                && !DrillVolume.isName(volume.name())
-                && !volume.labels().containsKey(SystemLabel.REPLICATION_TEST.key())
+        return BackupRow.isNeededBy(volume)
                 && ReplicationRule.fencing(tables, volume.id()).isEmpty();
     }
 
-    /** A backup is also recent for two periods of one of the volume's schedules. */
     private static boolean hasBackup(TablesView tables, VolumeId volume, long nowMillis) {
         return tables.backups()
                 .get(volume)
-                .map(backup -> nowMillis - backup.atMillis())
-                .filter(age ->
-                        age <= RECENT.toMillis()
-                                || VolumeSchedules.jobs(tables, List.of(volume)).stream()
-                                        .anyMatch(job -> age <= 2 * job.recurrence().millis()))
+                .filter(backup ->
+                        backup.isRecent(
+                                nowMillis, () -> VolumeSchedules.jobs(tables, List.of(volume))))
                 .isPresent();
     }
 }

@@ -3,13 +3,18 @@ package io.ashlar.metadata.catalog.history;
 import static io.ashlar.metadata.catalog.history.ClusterEvents.known;
 import static io.ashlar.metadata.catalog.history.ClusterEvents.row;
 
+import io.ashlar.metadata.catalog.rules.OperationRule;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.OperationRow;
+import io.ashlar.metadata.model.StoredOperation;
+import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
@@ -30,6 +35,8 @@ public final class JobClusterEvents {
      * because the reason may differ in each attempt. Later failures appear only in the job's row.
      */
     private static final int REPORTED_FAILURES = 3;
+
+    private static final int MAX_ERROR_LENGTH = 500;
 
     private JobClusterEvents() {}
 
@@ -134,5 +141,26 @@ public final class JobClusterEvents {
                 drill.state().runnerName(),
                 job.volumes().size(),
                 failed ? drill.state().failure() : job.task().store());
+    }
+
+    /** Records the failure of a job of the API, unless it was cancelled. */
+    public static Supplier<List<NewsRow>> operationUpdated(
+            TablesView tables, Event.OperationUpdated e) {
+        return ClusterEvents.known(
+                OperationRule.find(tables, e.attempt().operation())
+                        .map(StoredOperation::row)
+                        .filter(job -> e.state() == OperationRow.State.FAILED && !job.cancelling())
+                        .flatMap(job ->
+                                job.details()
+                                        .map(details ->
+                                                ClusterEvents.row(
+                                                        NewsKind.JOB_FAILED,
+                                                        job.volume(),
+                                                        details.subject()
+                                                                .getOrDefault("server", ""),
+                                                        job.kind(),
+                                                        0,
+                                                        Utf8.oneLine(
+                                                                e.result(), MAX_ERROR_LENGTH)))));
     }
 }

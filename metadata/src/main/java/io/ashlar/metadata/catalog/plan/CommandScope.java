@@ -148,6 +148,8 @@ record CommandScope(Role role, List<String> names, String text) {
                     job(tables, c.job(), "a scheduled backup of %s was requested");
             case Command.RecordBackup c when c.job() == 0 ->
                     volume(tables, c.backup().volume(), "a backup of %s was stored");
+            case Command.ForgetBackup c ->
+                    volume(tables, c.volume(), "the last backup of %s was deleted");
             case Command.RecordRequest c ->
                     new CommandScope(Role.VOLUMES, List.of(c.volume()), c.text());
             case Command.StartOperation c ->

@@ -175,7 +175,7 @@ final class DelegationPlans {
                 RequestResults.answer(tables, receipt.get().result())
                         .orElseThrow(() ->
                                 Refusal.conflict(
-                                        "this request succeeded earlier, and its object has been deleted since"));
+                                        "this request was accepted earlier, but what it created has failed or was deleted since"));
         checkInsidePrefix(answer);
         return Optional.of(answer);
     }

@@ -146,6 +146,24 @@ final class JobPlans {
                 : new Proposed(new Event.BackupRecorded(merged, c.job(), c.epoch()));
     }
 
+    static Plan forget(TablesView tables, Command.ForgetBackup c) {
+        for (BackupRow previous : c.previous().stream().toList()) {
+            checkText("the backup's name", previous.name());
+            if (!previous.volume().equals(c.volume())
+                    || !previous.store().equals(c.store())
+                    || !previous.otherStores().isEmpty()
+                    || previous.snapshot().compareTo(c.snapshot()) >= 0) {
+                throw Refusal.invalid(
+                        "only an earlier backup in the same store can take its place");
+            }
+        }
+        return tables.backups().has(c.volume(), row -> row.isOf(c.store(), c.snapshot()))
+                ? new Proposed(
+                        new Event.BackupForgotten(
+                                c.volume(), c.store(), c.snapshot(), c.previous()))
+                : Plan.DONE;
+    }
+
     static Plan register(TablesView tables, Command.RegisterRunner c) {
         if (c.runner() <= 0) {
             throw Refusal.invalid("a runner's id is above 0, not " + c.runner());

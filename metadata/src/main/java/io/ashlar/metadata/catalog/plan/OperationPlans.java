@@ -9,6 +9,8 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.OperationRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Caller;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.Role;
@@ -17,11 +19,15 @@ import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Validates the commands of long operations, and turns them into log events. */
 final class OperationPlans {
+    private static final int MAX_SUBJECT_LENGTH = 200;
+
     private OperationPlans() {}
 
     static Plan start(TablesView tables, TokenRow token, Command.StartOperation c, long now) {
@@ -62,7 +68,10 @@ final class OperationPlans {
                         "",
                         Optional.empty(),
                         before.map(OperationRow::createdAtMillis).orElse(now),
-                        now);
+                        now,
+                        c.details()
+                                .filter(_ -> tables.version().isAtLeast(ClusterVersion.V0_4_0))
+                                .map(given -> checked(given, token)));
         long current = OperationRule.volumeId(tables, c.volume());
         // The volume that this attempt creates must not count as one that has taken the name.
         long volumeId =
@@ -71,6 +80,12 @@ final class OperationPlans {
                         : stored.map(StoredOperation::volumeId).orElse(current);
         return new Proposed(
                 new Event.OperationStarted(new StoredOperation(row, c.starter(), volumeId)));
+    }
+
+    private static OperationRow.Details checked(OperationRow.Details given, TokenRow token) {
+        Map<String, String> subject = new HashMap<>(given.subject());
+        subject.replaceAll((_, name) -> Utf8.oneLine(name, MAX_SUBJECT_LENGTH));
+        return new OperationRow.Details(Caller.TOKEN + token.name(), subject, given.waitsOnly());
     }
 
     /** Two jobs could mix their writes, and a job would lose track of a volume that is renamed. */

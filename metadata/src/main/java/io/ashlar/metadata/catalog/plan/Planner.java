@@ -85,6 +85,7 @@ public final class Planner {
             case Command.StartJob c -> JobPlans.start(tables, leader, c);
             case Command.EndJob c -> JobPlans.end(tables, c);
             case Command.RecordBackup c -> JobPlans.record(tables, c);
+            case Command.ForgetBackup c -> JobPlans.forget(tables, c);
             case Command.RegisterRunner c -> JobPlans.register(tables, c);
             case Command.RemoveRunner c -> JobPlans.remove(tables, c);
             case Command.CloneSnapshot c -> ClonePlans.clone(tables, leader, c);

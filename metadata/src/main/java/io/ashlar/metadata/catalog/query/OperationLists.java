@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.query;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.OperationRule;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.Utf8;
@@ -11,6 +12,8 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /** Lists long operations, newest first. */
@@ -25,15 +28,17 @@ public final class OperationLists {
             Comparator.comparingLong(OperationRow::createdAtMillis).thenComparing(OperationRow::id);
 
     private final NavigableSet<OperationRow> newest = new TreeSet<>(OLDEST_FIRST);
+    private final TablesView tables;
     private final long nowMillis;
     private long bytes;
 
-    private OperationLists(long nowMillis) {
+    private OperationLists(TablesView tables, long nowMillis) {
+        this.tables = tables;
         this.nowMillis = nowMillis;
     }
 
     public static Answer answer(TablesView tables, long nowMillis, Query.ListOperations q) {
-        OperationLists list = new OperationLists(nowMillis);
+        OperationLists list = new OperationLists(tables, nowMillis);
         if (q.id().isPresent()) {
             OperationRule.find(tables, q.id().get())
                     .map(StoredOperation::row)
@@ -47,10 +52,33 @@ public final class OperationLists {
         return new Answer.Operations(List.copyOf(list.newest.reversed()), false, nowMillis);
     }
 
-    private void add(OperationRow row) {
-        if (OperationRule.isExpired(row, nowMillis)) {
+    /** Whether a job's rewrite has finished, although its process could not report that. */
+    private boolean hasFinishedSilently(OperationRow row) {
+        return row.interrupted(nowMillis)
+                && row.details().isPresent()
+                && Set.of(OperationRow.REVERT, OperationRow.RESTORE).contains(row.kind())
+                && tables.requests()
+                        .get(row.id())
+                        .flatMap(tables.volumes()::get)
+                        .filter(volume ->
+                                !volume.hasSource()
+                                        && !volume.labels().containsKey(Labels.RESTORING))
+                        .isPresent();
+    }
+
+    private void add(OperationRow stored) {
+        if (OperationRule.isExpired(stored, nowMillis)) {
             return;
         }
+        OperationRow row =
+                hasFinishedSilently(stored)
+                        ? stored.updated(
+                                OperationRow.State.SUCCEEDED,
+                                1,
+                                "",
+                                Optional.empty(),
+                                stored.updatedAtMillis())
+                        : stored;
         newest.add(row);
         bytes += Utf8.length(row.result());
         while (newest.size() > MAX_OPERATIONS || bytes > MAX_RESULT_BYTES) {

@@ -106,7 +106,8 @@ public final class Conflicts {
                     fenced(tables, e.row().volume()).or(() -> copying(tables, e.row().volume()));
             // The change inside is checked when it is planned and applied itself.
             case Event.Conditional _, Event.Delegated _ -> Optional.empty();
-            case Event.BackupRecorded _,
+            case Event.BackupForgotten _,
+                    Event.BackupRecorded _,
                     Event.BalancerSwitched _,
                     Event.CertificatesReported _,
                     Event.ClusterFormed _,

@@ -8,6 +8,7 @@ import io.ashlar.ops.api.route.Located;
 import io.ashlar.ops.report.ApiJobsReport;
 import io.ashlar.ops.report.TextForm;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 
 /** A long operation, which an API instance runs in the background. */
@@ -34,7 +35,16 @@ public record Job(
                 Optional<String> phase,
         @JsonPropertyDescription(
                         "Present, and true, if it is stopping or has stopped because it was cancelled.")
-                Optional<Boolean> cancelled)
+                Optional<Boolean> cancelled,
+        @JsonPropertyDescription("Who has started it, as in the audit log.") Optional<String> actor,
+        @JsonPropertyDescription(
+                        "The names of what it works on, by kind, such as `server` or `store`.")
+                Optional<Map<String, String>> subject,
+        @JsonPropertyDescription(
+                        "Whether the cluster does the work, which continues if the job is cancelled or interrupted.")
+                Optional<Boolean> waitsOnly,
+        @JsonPropertyDescription("While it runs: why it does not advance, if that is known.")
+                Optional<String> waitsFor)
         implements Located {
 
     public static Job of(OperationRow row, long nowMillis) {
@@ -50,12 +60,19 @@ public record Job(
                 Instant.ofEpochMilli(row.updatedAtMillis()).toString(),
                 Optional.of(row.result())
                         .filter(_ -> row.state() == OperationRow.State.SUCCEEDED)
-                        .map(text -> Bodies.readStored(text, JobResult.class)),
+                        .map(text ->
+                                text.isEmpty()
+                                        ? JobResult.UNREPORTED
+                                        : Bodies.readStored(text, JobResult.class)),
                 row.error()
                         .filter(_ -> !row.cancelling())
                         .map(code -> Problem.of(code, row.result())),
                 job.phase(),
-                Optional.of(true).filter(_ -> job.cancelled()));
+                Optional.of(true).filter(_ -> job.cancelled()),
+                job.actor(),
+                row.details().map(OperationRow.Details::subject),
+                row.details().map(OperationRow.Details::waitsOnly),
+                job.waitsFor());
     }
 
     @Override

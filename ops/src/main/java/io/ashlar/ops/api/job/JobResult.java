@@ -17,6 +17,15 @@ public record JobResult(
     public static final JobResult NONE =
             new JobResult(Optional.empty(), Optional.empty(), Optional.empty(), List.of());
 
+    /**
+     * Of a job that has rewritten its volume, and whose process has ended before it could report.
+     */
+    static final JobResult UNREPORTED =
+            ofBytes(0)
+                    .withWarnings(
+                            List.of(
+                                    "its API instance has ended before the clean-up: a hold on the backup, or the snapshot of the previous content, may remain"));
+
     public static JobResult ofBytes(long bytes) {
         return new JobResult(Optional.of(bytes), Optional.empty(), Optional.empty(), List.of());
     }

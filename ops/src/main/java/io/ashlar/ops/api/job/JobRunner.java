@@ -11,6 +11,9 @@ import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.backup.store.SharedStores;
 import io.ashlar.ops.work.Worker;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
@@ -20,9 +23,6 @@ import java.util.function.Function;
  * mapping tables, so any instance can show them, and can start one again if this instance dies.
  */
 public final class JobRunner implements AutoCloseable {
-
-    /** An operation whose job may create its volume. */
-    public static final String RESTORE = "restoreBackup";
 
     /** An operation whose job creates its volume. */
     public static final String IMPORT = "importVolume";
@@ -66,8 +66,11 @@ public final class JobRunner implements AutoCloseable {
         return start(
                 call,
                 volume,
+                call.path(),
+                /* waitsOnly= */ false,
                 job -> {
                     String location = store.apply(job);
+                    job.useStore(location);
                     job.setQueued(true);
                     return (location.isEmpty() ? reverts : copies)
                             .run(
@@ -84,11 +87,32 @@ public final class JobRunner implements AutoCloseable {
     }
 
     /**
-     * Starts a job, unless the request is a repetition and its job is running or has succeeded.
+     * Starts a job that requests work of the cluster and waits for it, unless the request is a
+     * repetition and its job is running or has succeeded.
      *
      * @param volume the volume that the job changes; empty if there is none
      */
     public Job start(Call call, String volume, Function<RunningJob, JobResult> work) {
+        return start(call, volume, Map.of(), work);
+    }
+
+    /** Starts such a job, whose subject has more than the names in the request's path. */
+    public Job start(
+            Call call,
+            String volume,
+            Map<String, String> more,
+            Function<RunningJob, JobResult> work) {
+        Map<String, String> subject = new HashMap<>(call.path());
+        subject.putAll(more);
+        return start(call, volume, subject, /* waitsOnly= */ true, work);
+    }
+
+    private Job start(
+            Call call,
+            String volume,
+            Map<String, String> subject,
+            boolean waitsOnly,
+            Function<RunningJob, JobResult> work) {
         RequestKey key = call.key().orElseGet(() -> new RequestKey(UUID.randomUUID(), 0));
         Command command =
                 new Command.StartOperation(
@@ -97,7 +121,8 @@ public final class JobRunner implements AutoCloseable {
                         call.operationId(),
                         volume,
                         UUID.randomUUID(),
-                        Set.of(RESTORE, IMPORT).contains(call.operationId()));
+                        Set.of(OperationRow.RESTORE, IMPORT).contains(call.operationId()),
+                        Optional.of(new OperationRow.Details("", subject, waitsOnly)));
         long requestedAt = System.nanoTime();
         Function<OperationRow, RunningJob> job =
                 row ->

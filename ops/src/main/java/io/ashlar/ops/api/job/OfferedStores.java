@@ -2,7 +2,9 @@ package io.ashlar.ops.api.job;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.StoreRow;
+import io.ashlar.ops.backup.StoreVerifications;
 import io.ashlar.ops.backup.store.BackupStoreAccess;
 import io.ashlar.ops.backup.store.NamedStores;
 import io.ashlar.ops.cluster.ClusterAccess;
@@ -12,14 +14,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The backup stores that an API instance offers, by name. */
-public record OfferedStores(SortedMap<String, BackupStoreAccess> byName) {
+public record OfferedStores(SortedMap<String, BackupStoreAccess> byName, Answer.NamedStores known) {
 
     /**
      * Returns the cluster's stores and the instance's own. If both have a name, the instance's
      * counts.
      */
     public static OfferedStores of(ApiSettings settings, ClusterAccess cluster) {
-        List<StoreRow> registered = new NamedStores(cluster).list();
+        Answer.NamedStores known = new StoreVerifications(cluster).list();
+        List<StoreRow> registered = known.rows();
         SortedMap<String, BackupStoreAccess> all = new TreeMap<>();
         registered.forEach(row -> all.put(row.name(), BackupStoreAccess.of(row)));
         settings.stores()
@@ -29,7 +32,7 @@ public record OfferedStores(SortedMap<String, BackupStoreAccess> byName) {
                                 settings.backupKey().isPresent()
                                         ? new BackupStoreAccess(location, settings.backupKey())
                                         : NamedStores.resolve(registered, location)));
-        return new OfferedStores(all);
+        return new OfferedStores(all, known);
     }
 
     public BackupStoreAccess named(String name) {

@@ -41,6 +41,17 @@ public final class PathRedaction {
                 });
     }
 
+    private PathRedaction(PathRedaction other) {
+        placeholders.putAll(other.placeholders);
+    }
+
+    /** Returns a redaction that also shows this store by its name. */
+    public PathRedaction naming(String location, String store) {
+        PathRedaction more = new PathRedaction(this);
+        more.add(location, store);
+        return more;
+    }
+
     private void add(String path, String name) {
         placeholders.put(path, "<" + name + ">");
         placeholders.put(ShellWord.of(path), "<" + name + ">");

@@ -54,10 +54,11 @@ public final class RunningJob extends Task<OperationRow, JobResult>
     private final OperationAttempt attempt;
     private final TokenClient cluster;
     private final LongSupplier clock;
-    private final PathRedaction redaction;
+    private volatile PathRedaction redaction;
     private final Function<RunningJob, JobResult> work;
     private final Set<String> warnings = new CopyOnWriteArraySet<>();
     private volatile boolean queued;
+    private volatile String waitsFor = "";
     private volatile long confirmedAtNanos;
 
     /** A job that copies no data has nothing to clean up, so any query may end it. */
@@ -172,7 +173,7 @@ public final class RunningJob extends Task<OperationRow, JobResult>
         update(
                 OperationRow.State.RUNNING,
                 progress(),
-                queued ? OperationRow.QUEUED : "",
+                queued ? OperationRow.QUEUED : waitsFor,
                 Optional.empty());
         confirmedAtNanos = sentAt;
     }
@@ -181,6 +182,14 @@ public final class RunningJob extends Task<OperationRow, JobResult>
     void setQueued(boolean waiting) {
         queued = waiting;
         waitsOnly = false;
+    }
+
+    /** Shows the location of the job's store by its name in all later messages. */
+    void useStore(String location) {
+        arguments()
+                .details()
+                .map(details -> details.subject().get("store"))
+                .ifPresent(name -> redaction = redaction.naming(location, name));
     }
 
     /** Reads whether a user has cancelled the job. */
@@ -201,7 +210,13 @@ public final class RunningJob extends Task<OperationRow, JobResult>
     }
 
     @Override
+    public void waits(String reason) {
+        waitsFor = shown(reason, MAX_WARNING_LENGTH);
+    }
+
+    @Override
     public void show(double done, long bytes) {
+        waitsFor = "";
         advance(done);
         if (done < 1) {
             checkNotCancelled();
@@ -239,7 +254,10 @@ public final class RunningJob extends Task<OperationRow, JobResult>
     }
 
     void fail(StorageException cause) {
-        String message = String.valueOf(cause.getMessage());
+        String message =
+                isCancelled() && waitsOnly
+                        ? "only the wait has ended, and work that has begun continues in the cluster"
+                        : String.valueOf(cause.getMessage());
         String text =
                 shown(
                         isCancelled() ? OperationRow.cancelledResult(message) : message,

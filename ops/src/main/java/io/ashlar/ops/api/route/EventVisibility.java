@@ -48,7 +48,8 @@ public final class EventVisibility {
                     Optional.of(row).filter(_ -> row.other().startsWith(token.prefix()));
             case SELECTOR_UNMATCHED -> withoutText(row);
             case REWRITE_STARTED, REWRITE_ENDED -> withoutText(row);
-            case SNAPSHOT_FAILED, FREEZE_FAILED, SCHEDULE_FAILED, OVERRIDDEN -> withoutText(row);
+            case SNAPSHOT_FAILED, FREEZE_FAILED, JOB_FAILED, SCHEDULE_FAILED, OVERRIDDEN ->
+                    withoutText(row);
             case BACKUP_SCHEDULED, BACKUP_UNSCHEDULED, BACKUP_FAILED, BACKUP_RECOVERED ->
                     withoutText(row);
             case VOLUME_RENAMED ->

@@ -22,7 +22,7 @@ public record Paging(String after, int limit) {
     private static final int MAX_LIMIT = 500;
 
     static final Parameter CURSOR = Parameter.text("cursor", "The `next` of the previous page.");
-    static final Parameter LIMIT =
+    public static final Parameter LIMIT =
             new Parameter(
                     "limit",
                     "integer",

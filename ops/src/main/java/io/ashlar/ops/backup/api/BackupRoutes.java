@@ -11,18 +11,22 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.StoreReference;
+import io.ashlar.metadata.model.VerificationRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.api.job.ApiSettings;
 import io.ashlar.ops.api.job.Job;
 import io.ashlar.ops.api.job.JobResult;
 import io.ashlar.ops.api.job.JobRunner;
+import io.ashlar.ops.api.job.OfferedStores;
 import io.ashlar.ops.api.job.PathRedaction;
 import io.ashlar.ops.api.job.RunningJob;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.ListFilters;
+import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Policy;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.apiclient.relay.RelayMessages;
@@ -30,6 +34,7 @@ import io.ashlar.ops.backup.BackupCheckReport;
 import io.ashlar.ops.backup.BackupChecks;
 import io.ashlar.ops.backup.BackupChoice;
 import io.ashlar.ops.backup.BackupCreation;
+import io.ashlar.ops.backup.BackupDeletion;
 import io.ashlar.ops.backup.BackupListReport;
 import io.ashlar.ops.backup.BackupLists;
 import io.ashlar.ops.backup.BackupRestore;
@@ -37,12 +42,14 @@ import io.ashlar.ops.backup.BackupsReport;
 import io.ashlar.ops.backup.RestoreOptions;
 import io.ashlar.ops.backup.StoreVerifications;
 import io.ashlar.ops.backup.VerificationReport;
+import io.ashlar.ops.backup.VolumeSources;
 import io.ashlar.ops.backup.store.Backup;
 import io.ashlar.ops.backup.store.BackupOwner;
 import io.ashlar.ops.backup.store.BackupStoreAccess;
 import io.ashlar.ops.backup.store.Backups;
 import io.ashlar.ops.backup.store.Hold;
 import io.ashlar.ops.backup.store.SharedStores;
+import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.report.TextForm;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -109,9 +116,10 @@ public final class BackupRoutes {
                             "The id of the volume, which tells apart volumes that have had one name.")
                     Optional<Long> volumeId,
             @JsonPropertyDescription("While a backup has a hold, it is neither pruned nor deleted.")
-                    List<BackupHold> holds) {
-
-        static StoredBackup of(Backup backup, List<Hold> holds) {
+                    List<BackupHold> holds,
+            @JsonPropertyDescription("What a verification has found, if it is or may be damaged.")
+                    Optional<String> damage) {
+        static StoredBackup of(Backup backup, List<Hold> holds, Optional<String> damage) {
             return new StoredBackup(
                     backup.name(),
                     false,
@@ -119,7 +127,8 @@ public final class BackupRoutes {
                     Optional.of(backup.size()),
                     Optional.of(backup.data()),
                     Optional.of(backup.volumeId()),
-                    BackupHold.on(backup.name(), holds));
+                    BackupHold.on(backup.name(), holds),
+                    damage);
         }
 
         static StoredBackup of(Backups.Unreadable root, List<Hold> holds) {
@@ -130,7 +139,8 @@ public final class BackupRoutes {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    BackupHold.on(root.name(), holds));
+                    BackupHold.on(root.name(), holds),
+                    Optional.empty());
         }
     }
 
@@ -149,6 +159,8 @@ public final class BackupRoutes {
             @JsonPropertyDescription(
                             "Ends the job as soon as the new volume can be used. A runner copies its data in the background.")
                     Optional<Boolean> instant,
+            @JsonPropertyDescription("With `instant`: ends the job only when the copy has ended.")
+                    Optional<Boolean> awaitCopy,
             Optional<Policy> policy) {}
 
     private final ApiSettings settings;
@@ -180,11 +192,9 @@ public final class BackupRoutes {
                                 "GET /v1/backup-stores/{store}/volumes",
                                 "listStoredVolumes",
                                 READ,
-                                "Lists the volumes that were backed up to a store, including deleted ones.")
+                                "Lists the volumes that have backups in a store, including deleted ones.")
                         .with(ListFilters.PREFIX)
-                        .lists(
-                                StoredVolume.class,
-                                call -> call.paging().of(volumes(call), StoredVolume::name)),
+                        .lists(StoredVolume.class, this::volumes),
                 Route.of(
                                 "GET " + ALL,
                                 "listBackups",
@@ -215,7 +225,7 @@ public final class BackupRoutes {
                         .answers(202, Job.class, this::verify),
                 Route.of(
                                 "POST " + ONE + "/restore",
-                                JobRunner.RESTORE,
+                                OperationRow.RESTORE,
                                 CHANGE_VOLUMES,
                                 "Writes a backup to a new volume, or over an existing one.")
                         .answers(202, Restore.class, Job.class, this::restore));
@@ -275,9 +285,9 @@ public final class BackupRoutes {
     }
 
     private List<BackupStore> stores(Call call) {
-        Answer.NamedStores all = new StoreVerifications(call.cluster()).list();
-        return settings.offered(call).byName().entrySet().stream()
-                .map(store -> BackupStore.of(store.getKey(), store.getValue(), all))
+        OfferedStores offered = settings.offered(call);
+        return offered.byName().entrySet().stream()
+                .map(store -> BackupStore.of(store.getKey(), store.getValue(), offered.known()))
                 .toList();
     }
 
@@ -293,17 +303,32 @@ public final class BackupRoutes {
                 .orElseThrow(() -> call.notFound("backup"));
     }
 
-    private List<StoredVolume> volumes(Call call) {
+    private Page<StoredVolume> volumes(Call call) {
         String prefix = call.text(ListFilters.PREFIX).orElse("");
-        return read(call, call.path("store"), Backups::volumes).stream()
-                .filter(name -> call.sees(name) && name.startsWith(prefix))
-                .map(StoredVolume::new)
-                .toList();
+        return read(
+                call,
+                call.path("store"),
+                backups ->
+                        call.paging()
+                                .of(
+                                        backups.volumes().stream()
+                                                .filter(name ->
+                                                        call.sees(name) && name.startsWith(prefix))
+                                                .toList(),
+                                        name -> name,
+                                        name ->
+                                                Optional.of(name)
+                                                        .filter(backups::hasBackups)
+                                                        .map(StoredVolume::new)));
     }
 
     private List<StoredBackup> list(Call call) {
         String volume = call.volume();
-        return read(call, call.path("store"), backups -> list(backups, volume));
+        OfferedStores offered = settings.offered(call);
+        Optional<VerificationRow.Damage> damage =
+                StoreVerifications.at(offered.known(), offered.named(call.path("store")).location())
+                        .damageOf(volume);
+        return read(call, call.path("store"), backups -> list(backups, volume, damage));
     }
 
     private <T> T read(Call call, String name, Function<Backups, T> listing) {
@@ -313,17 +338,26 @@ public final class BackupRoutes {
         } catch (StorageException e) {
             throw new StorageException(
                     e.code(),
-                    redaction.applyAndLog(
-                            "a listing of backups failed", String.valueOf(e.getMessage())),
+                    redaction
+                            .naming(store.location(), name)
+                            .applyAndLog(
+                                    "a listing of backups failed", String.valueOf(e.getMessage())),
                     e);
         }
     }
 
-    private static List<StoredBackup> list(Backups backups, String volume) {
+    private List<StoredBackup> list(
+            Backups backups, String volume, Optional<VerificationRow.Damage> damage) {
         Backups.Listing found = backups.listing(Optional.of(volume));
         List<Hold> holds = backups.holds(Optional.of(volume));
         return Stream.concat(
-                        found.backups().stream().map(one -> StoredBackup.of(one, holds)),
+                        found.backups().stream()
+                                .map(one ->
+                                        StoredBackup.of(
+                                                one,
+                                                holds,
+                                                damage.flatMap(known -> known.describe(one.name()))
+                                                        .map(redaction::apply))),
                         found.unreadable().stream().map(one -> StoredBackup.of(one, holds)))
                 .toList();
     }
@@ -434,6 +468,7 @@ public final class BackupRoutes {
         SnapshotName name = name(call);
         checkMayDelete(call, name);
         boolean restricted = isRestricted(call);
+        String location = store(call).location();
         return start(
                 call,
                 name.volume(),
@@ -452,7 +487,9 @@ public final class BackupRoutes {
                                             name.volume(), "backup " + name + " is being deleted"),
                                     Answer.Done.class);
                     return JobResult.ofBytes(
-                            backups.delete(name.volume(), name.snapshot()).bytes());
+                            new BackupDeletion(job.cluster(), location, backups, job::warn)
+                                    .run(name.volume(), name.snapshot())
+                                    .bytes());
                 });
     }
 
@@ -519,6 +556,9 @@ public final class BackupRoutes {
                                     .withClusterKey(job.cluster(), to, backup);
                     if (instant) {
                         restore.instantly(to, Optional.of(job.id()), 0, options);
+                        if (wanted.awaitCopy.orElse(false)) {
+                            new VolumeSources(job.cluster()).awaitCopy(to, Wait.unlimited(), job);
+                        }
                         return JobResult.overwritten(0, Optional.empty());
                     }
                     Optional<String> kept =

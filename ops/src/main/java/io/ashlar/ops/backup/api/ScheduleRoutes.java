@@ -37,6 +37,7 @@ import io.ashlar.ops.backup.ScheduledBackupsReport;
 import io.ashlar.ops.backup.Schedules;
 import io.ashlar.ops.backup.SchedulesReport;
 import io.ashlar.ops.backup.Selection;
+import io.ashlar.ops.backup.StoreVerifications;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.report.TextForm;
 import java.util.Collections;
@@ -100,6 +101,9 @@ public final class ScheduleRoutes {
             @JsonPropertyDescription("`idle`, `waiting`, `running` or `retrying`.") String state,
             @JsonPropertyDescription("The time of the last good backup.") @TextForm(time = true)
                     Optional<String> lastGood,
+            @JsonPropertyDescription(
+                            "Its volumes that have backups in its store that are known to be damaged.")
+                    List<String> damaged,
             @JsonPropertyDescription("Whether no run has succeeded for two periods.")
                     boolean overdue,
             @JsonPropertyDescription(NEXT) @TextForm(time = true) String next,
@@ -332,7 +336,10 @@ public final class ScheduleRoutes {
         Optional<String> store = stores.nameAt(row.store());
 
         UnaryOperator<String> shown =
-                text -> store.isPresent() ? redaction.apply(text) : "see 'ashlar backup schedules'";
+                text ->
+                        store.isPresent()
+                                ? redaction.naming(row.store(), store.get()).apply(text)
+                                : "see 'ashlar backup schedules'";
         return new BackupSchedule(
                 row.id(),
                 row.volumes(),
@@ -341,6 +348,12 @@ public final class ScheduleRoutes {
                 Retention.of(row.keep()),
                 row.runs().state(),
                 row.runs().lastGood(),
+                row.volumes().stream()
+                        .filter(volume ->
+                                StoreVerifications.at(stores.known(), row.store())
+                                        .damageOf(volume)
+                                        .isPresent())
+                        .toList(),
                 row.runs().overdue(),
                 row.next(),
                 nonEmpty(row.runs().failure()).map(shown),
@@ -396,9 +409,12 @@ public final class ScheduleRoutes {
                                 new StorageException(
                                         ErrorCode.NOT_FOUND, "there is no backup schedule " + id));
         requireOfferedStore(call, settings, found.orElseThrow());
+        String store =
+                settings.offered(call).nameAt(found.orElseThrow().task().store()).orElseThrow();
         return jobs.start(
                 call,
                 Collections.min(names.values()),
+                Map.of("store", store),
                 job -> {
                     work.accept(
                             new ScheduleRuns(job.cluster(), Wait.unlimited()),

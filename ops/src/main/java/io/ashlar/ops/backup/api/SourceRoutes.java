@@ -17,6 +17,7 @@ import io.ashlar.ops.attach.NbdAddress;
 import io.ashlar.ops.backup.LiveImport;
 import io.ashlar.ops.backup.SourcesReport;
 import io.ashlar.ops.backup.VolumeSources;
+import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.report.TextForm;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +53,9 @@ public final class SourceRoutes {
             Optional<Map<String, String>> labels,
             @JsonPropertyDescription(
                             "Imports an export that looks like an image file, such as qcow2, unchanged. By default that is refused.")
-                    Optional<Boolean> raw) {}
+                    Optional<Boolean> raw,
+            @JsonPropertyDescription("Ends the job only when the copy has ended.")
+                    Optional<Boolean> awaitCopy) {}
 
     private final ApiSettings settings;
     private final JobRunner jobs;
@@ -76,7 +79,7 @@ public final class SourceRoutes {
                                 "POST /v1/live-imports",
                                 JobRunner.IMPORT,
                                 CHANGE_CLUSTER,
-                                "Creates a volume from an NBD export. The job ends as soon as the volume can be used.")
+                                "Creates a volume from an NBD export. By default, the job ends as soon as the volume can be used.")
                         .answers(202, LiveImportRequest.class, Job.class, this::importLive));
     }
 
@@ -111,6 +114,9 @@ public final class SourceRoutes {
                 name,
                 job -> {
                     new LiveImport(job.cluster(), job::warn).run(job.id(), wanted.address, target);
+                    if (wanted.awaitCopy.orElse(false)) {
+                        new VolumeSources(job.cluster()).awaitCopy(name, Wait.unlimited(), job);
+                    }
                     return JobResult.overwritten(0, Optional.empty());
                 });
     }

@@ -14,6 +14,7 @@ import io.ashlar.ops.backup.BackupCheckReport;
 import io.ashlar.ops.backup.BackupChecks;
 import io.ashlar.ops.backup.BackupChoice;
 import io.ashlar.ops.backup.BackupCreation;
+import io.ashlar.ops.backup.BackupDeletion;
 import io.ashlar.ops.backup.BackupLists;
 import io.ashlar.ops.backup.BackupPruneReport;
 import io.ashlar.ops.backup.BackupReleaseReport;
@@ -599,7 +600,13 @@ public final class BackupCommands {
                 (jobs, from) -> jobs.delete(from, name.orElseThrow()),
                 backups -> {
                     Backups.Pruned pruned =
-                            name.map(one -> backups.delete(volume, one.snapshot()))
+                            name.map(one ->
+                                            new BackupDeletion(
+                                                            session,
+                                                            store.access(session).location(),
+                                                            backups,
+                                                            session.warnings())
+                                                    .run(volume, one.snapshot()))
                                     .orElseGet(() -> backups.deleteUnfinished(volume));
                     return new BackupPruneReport(volume, pruned.deleted(), pruned.bytes());
                 });

@@ -262,6 +262,11 @@ public final class Backups implements AutoCloseable {
         return volumes;
     }
 
+    /** Whether a volume has a backup, readable or not. Its directory outlasts the last one. */
+    public boolean hasBackups(String volume) {
+        return !Roots.names(store(volume)).isEmpty();
+    }
+
     private Stream<String> directories() {
         return objects.directories().stream().filter(ObjectNames::isValid);
     }

@@ -20,6 +20,7 @@ import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Parameter;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.cluster.Arguments;
+import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.machine.MirrorMoves;
 import io.ashlar.ops.machine.ServerMaintenance;
 import io.ashlar.ops.machine.ServerRetirement;
@@ -98,6 +99,13 @@ public record ServerRoutes(JobRunner jobs, Supplier<List<PeerState>> peers) {
                         .with(FORCE)
                         .answers(200, Drain.class, Server.class, ServerRoutes::drain),
                 Route.of(
+                                "POST " + SERVER + "/drain",
+                                "evacuateServer",
+                                OPERATE,
+                                "Drains a server. The job succeeds when it is empty, and fails if its mirrors have nowhere to go.")
+                        .with(FORCE)
+                        .answers(202, Job.class, this::evacuate),
+                Route.of(
                                 "POST " + SERVER + "/maintenance/enter",
                                 "enterMaintenance",
                                 OPERATE,
@@ -122,6 +130,12 @@ public record ServerRoutes(JobRunner jobs, Supplier<List<PeerState>> peers) {
                                 OPERATE,
                                 "Starts or stops moving all mirrors off a device.")
                         .answers(200, Drain.class, Server.class, ServerRoutes::drainDevice),
+                Route.of(
+                                "POST " + DEVICE + "/drain",
+                                "evacuateDevice",
+                                OPERATE,
+                                "Drains a device. The job succeeds when it is empty, and fails if its mirrors have nowhere to go.")
+                        .answers(202, Job.class, this::evacuateDevice),
                 Route.of(
                                 "PUT " + DEVICE + "/class",
                                 "setDeviceClass",
@@ -170,6 +184,36 @@ public record ServerRoutes(JobRunner jobs, Supplier<List<PeerState>> peers) {
     private static Server drainDevice(Call call, Drain wanted) {
         submit(call, new Command.DrainDevice(server(call), device(call), wanted.draining));
         return show(call);
+    }
+
+    private Job evacuate(Call call) {
+        ServerId server = server(call);
+        boolean force = call.flag(FORCE);
+        return jobs.start(
+                call,
+                "",
+                job -> {
+                    new ServerRetirement(job.cluster(), server).drain(force);
+                    new MirrorMoves(job.cluster())
+                            .awaitDrained(server, Wait.unlimited(), done -> job.show(done, 0));
+                    return JobResult.NONE;
+                });
+    }
+
+    private Job evacuateDevice(Call call) {
+        ServerId server = server(call);
+        DeviceId device = device(call);
+        return jobs.start(
+                call,
+                "",
+                job -> {
+                    MirrorMoves moves = new MirrorMoves(job.cluster());
+                    moves.awaitDrained(
+                            moves.drain(server.name(), device.toString(), true),
+                            Wait.unlimited(),
+                            done -> job.show(done, 0));
+                    return JobResult.NONE;
+                });
     }
 
     private static Server setClass(Call call, NewDeviceClass wanted) {

@@ -106,7 +106,7 @@ public record DeviceCommands(Session session) {
         MirrorMoves moves = new MirrorMoves(session);
         DeviceId id = moves.drain(server, device, true);
         if (wait.enabled()) {
-            moves.awaitDrained(id, wait);
+            moves.awaitDrained(id, wait, _ -> {});
         }
         session.print(new DoneReport(wait.enabled() ? "drained" : "draining", device));
     }

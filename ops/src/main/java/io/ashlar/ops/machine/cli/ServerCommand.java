@@ -435,7 +435,7 @@ public final class ServerCommand implements Runnable, CheckedOptions {
         Wait wait = session.newWait();
         if (wait.enabled()) {
 
-            new MirrorMoves(session).awaitDrained(new ServerId(server), wait);
+            new MirrorMoves(session).awaitDrained(new ServerId(server), wait, _ -> {});
         }
         session.print(
                 DoneReport.of(wait.enabled() ? "drained" : "draining", server, stuck(server)));

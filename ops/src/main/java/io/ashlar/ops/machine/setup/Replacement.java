@@ -103,7 +103,7 @@ record Replacement(Installation machine, MachinePlan plan, ClusterAccess cluster
         }
         progress.accept("rebuilding the mirrors; this continues if the command is interrupted");
         for (DeviceId device : old) {
-            new MirrorMoves(cluster).awaitDrained(device, wait);
+            new MirrorMoves(cluster).awaitDrained(device, wait, _ -> {});
             cluster.submit(new Command.RemoveDevice(plan.server(), device), Answer.Done.class);
         }
         machine.account().run(() -> Files.delete(unfinished()));

@@ -11,6 +11,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Labels;
+import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeSettings;
@@ -155,7 +156,7 @@ public record SnapshotRoutes(JobRunner jobs) {
                         .answers(201, NewClone.class, Volume.class, SnapshotRoutes::cloneVolume),
                 Route.of(
                                 "POST " + ONE + "/revert",
-                                "revertVolume",
+                                OperationRow.REVERT,
                                 CHANGE_VOLUMES,
                                 "Reverts a volume to a snapshot. The volume must not be attached or published. Its previous content is kept in a new snapshot.")
                         .with(DELETE_PREVIOUS)

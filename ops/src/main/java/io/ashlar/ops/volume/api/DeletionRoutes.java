@@ -5,11 +5,13 @@ import static io.ashlar.ops.api.route.Access.CHANGE_VOLUMES;
 import static io.ashlar.ops.api.route.Access.READ;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.RecoverableVolume;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSetting;
@@ -57,6 +59,8 @@ public final class DeletionRoutes {
 
     record DeleteProtection(boolean enabled) {}
 
+    record UndeletePeriod(@JsonPropertyDescription("0 if a deletion is final.") long seconds) {}
+
     private DeletionRoutes() {}
 
     public static List<Route> routes() {
@@ -71,6 +75,24 @@ public final class DeletionRoutes {
                                 DeleteProtection.class,
                                 DeleteProtection.class,
                                 DeletionRoutes::protect),
+                Route.of(
+                                "GET /v1/undelete-period",
+                                "getUndeletePeriod",
+                                READ,
+                                "Shows how long a deleted volume can be undeleted.")
+                        .answers(
+                                200,
+                                UndeletePeriod.class,
+                                call ->
+                                        new UndeletePeriod(
+                                                call.cluster()
+                                                        .ask(
+                                                                new Query.ShowDeletion(),
+                                                                Answer.Deletion.class)
+                                                        .settings()
+                                                        .undeletePeriod()
+                                                        .map(Period::seconds)
+                                                        .orElse(0L))),
                 Route.of(
                                 "GET /v1/deleted-volumes",
                                 "listDeletedVolumes",

@@ -50,7 +50,13 @@ class RunningJobTest {
     private RunningJob start() {
         Command command =
                 new Command.StartOperation(
-                        new UUID(5, 6), 7, "revertVolume", "db", UUID.randomUUID(), false);
+                        new UUID(5, 6),
+                        7,
+                        "revertVolume",
+                        "db",
+                        UUID.randomUUID(),
+                        false,
+                        Optional.empty());
         Answer.Operations answer = caller.submit(command, Answer.Operations.class);
         assertTrue(answer.started());
         LongSupplier clock = () -> millis.get() * 1_000_000;

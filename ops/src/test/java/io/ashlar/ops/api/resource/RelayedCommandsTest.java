@@ -27,7 +27,7 @@ class RelayedCommandsTest {
             ExpireSnapshot
             FireSchedule FormCluster GiveUpSnapshot HoldSnapshot MatchVolumes
             MoveMirrors OnBehalf OriginCopied OverrideInSync PlanMirrors
-            RecordBackup RecordFlushes RecordFreeze RecordIdle RecordIdleExtents RecordPeerSettings
+            ForgetBackup RecordBackup RecordFlushes RecordFreeze RecordIdle RecordIdleExtents RecordPeerSettings
             RecordAction RecordAudit ConfigureEncryption
             RecordRequest RecordTrimmed RegisterRunner RegisterServer ReleaseHold ReleaseLease
             RelistMirror RemoveDevice RemoveMachine RemoveRemote RemoveRunner RemoveServer
