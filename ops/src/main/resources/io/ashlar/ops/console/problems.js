@@ -40,9 +40,7 @@ export function summarize(cluster) {
   const findings = cluster.explain.explanations.flatMap((explanation) => explanation.findings);
   const worst = Object.keys(URGENCY).map((name) => findings.find(({ urgency }) => urgency === name)).find(Boolean);
   const counted = counts(cluster);
-  if (!worst || ['NOTICE', 'HEALTHY'].includes(worst.urgency)) {
-    return { title: counted || (worst ? 'All volumes have full redundancy' : 'The cluster is healthy') };
-  }
+  if (!worst || worst.urgency === 'HEALTHY') return { title: counted || 'The cluster is healthy' };
   const hidesOutage = worst.urgency === 'STOPPED' && !cluster.unhealthy.unavailable && !cluster.outages.volumesUnwritable;
   return { title: counted && !hidesOutage ? counted : worst.what, urgency: urgencyClass(worst) };
 }

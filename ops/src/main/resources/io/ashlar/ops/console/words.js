@@ -9,7 +9,7 @@ export function bytes(count) {
     size /= 1024;
     unit++;
   }
-  return `${size >= 10 || Number.isInteger(size) ? Math.round(size) : size.toFixed(1)} ${UNITS[unit]}`;
+  return `${Number(size.toFixed(unit ? 1 : 0))} ${UNITS[unit]}`;
 }
 
 /** Formats a number with at most three digits, as in 12.3k. */

@@ -7,14 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.ops.attach.BulkClient;
-import io.ashlar.ops.cli.CommandRunner;
 import io.ashlar.ops.volume.VolumeReport;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Manages a real cluster by clicking in Chromium. Every command that a form shows must be valid.
  */
 @Tag("long")
-class ConsoleActionsIT {
+class ConsoleActionsIT extends ConsoleUser {
 
     private static final byte[] DATA = "0123456789abcdef".repeat(4096).getBytes(UTF_8);
     private static final List<String> PAGES =
@@ -32,18 +29,12 @@ class ConsoleActionsIT {
                     "volumes",
                     "volume/a-db",
                     "servers",
+                    "safety",
                     "backups",
                     "replication",
                     "jobs",
                     "events",
                     "audit");
-
-    private final Browser browser = Browser.start(1280, 900);
-
-    @AfterEach
-    void close() {
-        browser.close();
-    }
 
     @Test
     void clicksLeadFromAnEmptyClusterToARestoredBackup(@TempDir Path store, @TempDir Path scratch)
@@ -168,6 +159,8 @@ class ConsoleActionsIT {
         browser.click("//a[.='Volumes']");
         browser.click("//a[.='a-db-restored']");
         act("Change the settings", "iops", "5000");
+        visit("volumes");
+        visit("volume/a-db-restored");
         act("Rename", "name", "a-db");
         act("Take a snapshot");
         browser.awaitText("main", "Of an earlier volume");
@@ -222,8 +215,8 @@ class ConsoleActionsIT {
     private void checkAccessibility() throws IOException {
         for (String page : PAGES) {
             visit(page);
-            browser.emulate(400, 900, "dark");
-            assertEquals(400, browser.value("document.documentElement.scrollWidth").asInt(), page);
+            browser.emulate(390, 900, "dark");
+            assertEquals(390, browser.value("document.documentElement.scrollWidth").asInt(), page);
             assertEquals("", browser.violations(), page);
             browser.emulate(1280, 900, "light");
             assertEquals("", browser.violations(), page);
@@ -244,7 +237,8 @@ class ConsoleActionsIT {
         browser.awaitText("main", "25 %");
         assertFalse(browser.text("header").contains("Servers"));
         assertFalse(browser.text("header").contains("Audit"));
-        for (String page : PAGES.stream().filter(name -> !name.matches("servers|audit")).toList()) {
+        for (String page :
+                PAGES.stream().filter(name -> !name.matches("servers|safety|audit")).toList()) {
             visit(page);
             assertFalse(browser.text("main").contains("secret"), page);
         }
@@ -260,56 +254,5 @@ class ConsoleActionsIT {
         browser.click("//button[.='Sign out']");
         ConsoleIT.signIn(browser, cluster.ashlar(("token create " + token).split(" ", -1)).strip());
         browser.awaitText("main", "Recent events");
-    }
-
-    private void visit(String page) {
-        browser.value(
-                "new Promise((done) => { addEventListener('hashchange', () => done()); location.hash = '%s'; })"
-                        .formatted(page));
-        awaitLoaded();
-    }
-
-    private void awaitLoaded() {
-        Await.until(
-                "the page is loaded",
-                Duration.ofMinutes(1),
-                () -> browser.text("main"),
-                text -> !text.contains("Loading") && !text.contains("is unknown"));
-    }
-
-    private void act(String title, String... fields) {
-        fill(title, fields);
-        submit();
-    }
-
-    /** Opens the action whose title starts so, and types into fields, given as names and values. */
-    private void fill(String title, String... fields) {
-        awaitLoaded();
-        browser.click("//button[starts-with(@title, '%s')]".formatted(title));
-        browser.awaitText("dialog[open]", title);
-        for (int i = 0; i < fields.length; i += 2) {
-            browser.value(
-                    "document.querySelector('dialog [name=%s]').select()".formatted(fields[i]));
-            browser.type(fields[i + 1]);
-        }
-        checkCommands("dialog pre");
-    }
-
-    private void checkCommands(String selector) {
-        for (String line : browser.text(selector).lines().toList()) {
-            String[] words = line.substring("ashlar ".length()).replace("'", "").split(" ", -1);
-            CommandRunner.commands(words).parseArgs(words);
-        }
-    }
-
-    private void submit() {
-        browser.click("//dialog//button[@type='submit']");
-        Await.until(
-                "the form closes",
-                Duration.ofMinutes(1),
-                () ->
-                        browser.value("document.querySelector('dialog[open]')?.innerText ?? ''")
-                                .asString(),
-                String::isEmpty);
     }
 }

@@ -46,7 +46,7 @@ class ConsoleIT {
                 if (parts.at(-1) === 'cancel') return answer(200, cancelled = true);
                 if (parts[1] === 'jobs') return answer(200, jobs[parts[2]]);
                 if (options.method === 'GET') return real(path, options);
-                if (parts.at(-1) !== 'backups') return answer(200, {});
+                if (parts.at(-1) === 'drain') return answer(202, { id: 'd', kind: 'evacuateServer', subject: { server: 's1' }, state: 'failed', error: { detail: 'no room' } });
                 if (jobs.filter(({ state }) => state === 'running').length === 2) return answer(409, { detail: 'busy' });
                 jobs.push({ id: jobs.length, kind: 'createBackup', volume: parts.at(-2), state: 'running' });
                 return answer(202, jobs.at(-1));
@@ -233,7 +233,7 @@ class ConsoleIT {
             browser.awaitText("#above", "Servers alive");
             anOutageLeadsTheHeadline(browser);
             browser.value(SCRIPTED_JOBS);
-            aDrainHasOnlyStarted(browser);
+            aDrainShowsTheResultOfItsJob(browser);
             backupsWaitForTheTokensRunningJobs(browser);
             cancellingARevertAsksFirst(browser);
         }
@@ -263,9 +263,9 @@ class ConsoleIT {
         browser.click("//dialog//button[@type='submit']");
     }
 
-    private static void aDrainHasOnlyStarted(Browser browser) {
+    private static void aDrainShowsTheResultOfItsJob(Browser browser) {
         submit(browser, "cluster", "drain(true, 's1')");
-        browser.awaitText("#activity", "Drain s1: started");
+        browser.awaitText("#activity", "(s1): failed; no room");
     }
 
     private static void backupsWaitForTheTokensRunningJobs(Browser browser) {

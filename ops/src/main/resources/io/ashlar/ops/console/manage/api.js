@@ -48,7 +48,8 @@ export async function send(method, target, body, headers = {}) {
     });
     return { status: answer.status, json: answer.status === 204 ? {} : await answer.json() };
   } catch (failure) {
-    if (failure.status === 401 || (failure.status === 403 && target === 'token')) signOut(sentence(failure.message));
+    if (failure.status === 401 && document.querySelector('dialog').open) dispatchEvent(new Event('expired'));
+    else if (failure.status === 401 || (failure.status === 403 && target === 'token')) signOut(sentence(failure.message));
     throw failure;
   }
 }

@@ -16,6 +16,7 @@ import { backups, backupSummary } from './pages/backups.js';
 import { audit, events, jobs, recentEvents } from './pages/history.js';
 import { overview } from './pages/overview.js';
 import { replication } from './pages/replication.js';
+import { safety } from './pages/safety.js';
 import { servers } from './pages/servers.js';
 import { volume } from './pages/volume.js';
 import { volumes } from './pages/volumes.js';
@@ -25,7 +26,7 @@ import { asOf, quiet } from './widgets.js';
 
 const POLL_MILLIS = 3000;
 const SLOW_MILLIS = 2500;
-const PAGES = { overview, volumes, volume, servers, ...(anonymous ? { backups: backupSummary, events: recentEvents } : { backups, replication, jobs, events, audit }) };
+const PAGES = { overview, volumes, volume, servers, ...(anonymous ? { backups: backupSummary, events: recentEvents } : { safety, backups, replication, jobs, events, audit }) };
 
 const part = (id) => document.getElementById(id);
 const charts = rateCharts();
@@ -42,7 +43,7 @@ function draw() {
   const { title, urgency = '', actions, above, rates, below } = build();
   const current = address().page?.replace(/^volume$/, 'volumes');
   document.title = `${title} · Ashlar`;
-  patch(part('pages'), Object.keys(PAGES).filter((name) => name !== 'volume' && !(['servers', 'audit'].includes(name) && token?.prefix))
+  patch(part('pages'), Object.keys(PAGES).filter((name) => name !== 'volume' && !(['servers', 'safety', 'audit'].includes(name) && token?.prefix))
     .map((name) => element('a', { href: `#${name}`, 'aria-current': name === current && 'page' }, sentence(name))));
   patch(part('identity'), anonymous ? 'Read-only' : token && `${token.name} (${token.role})`);
   patch(part('title'), title);
@@ -57,7 +58,7 @@ function draw() {
 function warn(why) {
   patch(part('stale'), why && `${sentence(why)}.${shownAt ? ` This page shows old data, from ${moment(shownAt)}.` : ''}`);
   part('stale').hidden = !why;
-  if (why && (!shownAt || address().page === 'overview')) {
+  if (why && (!shownAt || ['overview', 'safety'].includes(address().page))) {
     const view = build;
     if (!view.unknown) build = Object.assign(() => ({ ...view(), title: 'The state of the cluster is unknown', urgency: 'unknown' }), { unknown: true });
     draw();

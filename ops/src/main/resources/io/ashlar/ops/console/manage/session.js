@@ -31,7 +31,13 @@ if (code && storage) {
     .catch((failure) => storage.setItem(REASON, sentence(failure.message)));
 }
 
-export const secret = storage?.getItem(TOKEN);
+export let secret = storage?.getItem(TOKEN);
+
+/** Continues with another token, without a reload. */
+export function replaceToken(typed) {
+  secret = typed;
+  storage.setItem(TOKEN, typed);
+}
 
 /** Hides the cluster's data. The reload then discards it. */
 export function signOut(why) {

@@ -16,7 +16,7 @@ export const create = (names, stores) => stores.length > 0 && {
   note: names.length > 1 && 'Each is backed up at its own instant.',
   fields: [storeField(stores)],
   steps: ({ store }) => names.map((name) =>
-    ({ target: path`backup-stores/${store}/volumes/${name}/backups`, body: {}, command: ['backup', 'create', name, storeOptions(stores, store)] })),
+    ({ target: path`backup-stores/${store}/volumes/${name}/backups`, body: {}, item: name, command: ['backup', 'create', name, storeOptions(stores, store)] })),
 };
 
 export const schedule = (names, stores) => stores.length > 0 && {
@@ -51,13 +51,13 @@ export const restore = (backup) => ({
   title: `Restore ${fullName(backup)}`,
   fields: [
     nameField('New volume', `${backup.volume}-restored`),
-    { name: 'mirrors', label: 'Mirrors', type: 'number', min: 1, max: 8, value: 3 },
+    { name: 'mirrors', label: 'Mirrors', type: 'number', min: 1, max: 8, optional: true, placeholder: 'As in the backup' },
     { name: 'instant', label: 'Usable at once, while a runner copies the data', type: 'checkbox' },
   ],
   steps: ({ name, mirrors, instant }) => [{
     target: `${target(backup)}/restore`,
-    body: { to: name, policy: { mirrors: Number(mirrors) }, ...(instant && { instant: true }) },
-    command: ['backup', 'restore', fullName(backup), '--to', name, '--mirrors', mirrors, instant ? ['--instant'] : [], storeOptions(backup.stores, backup.store)],
+    body: { to: name, ...(mirrors && { policy: { mirrors: Number(mirrors) } }), ...(instant && { instant: true, awaitCopy: true }) },
+    command: ['backup', 'restore', fullName(backup), '--to', name, mirrors && ['--mirrors', mirrors], instant ? ['--instant'] : [], storeOptions(backup.stores, backup.store)],
   }],
 });
 
@@ -82,7 +82,7 @@ export const verify = (backup) => ({
 export const remove = (backup) => ({
   label: 'Delete',
   title: `Delete the backup ${fullName(backup)}`,
-  note: 'This backup can then no longer be restored. The others stay complete.',
+  note: 'This backup can then no longer be restored, and that cannot be undone. The others stay complete.',
   confirm: backup.name,
   steps: () => [{ method: 'DELETE', target: target(backup), command: ['backup', 'delete', fullName(backup), storeOptions(backup.stores, backup.store)] }],
 });

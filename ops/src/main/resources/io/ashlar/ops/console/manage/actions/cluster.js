@@ -9,11 +9,9 @@ export const drain = (draining, server, device) => ({
   title: `${draining ? 'Drain' : 'End the drain of'} ${device ? `${device.path} of ` : ''}${server}`,
   role: 'operator',
   note: draining ? 'Its mirrors move elsewhere, and it gets no new ones.' : 'It can get mirrors again.',
-  outcome: draining ? 'started. The page of the servers shows its progress' : 'done',
   steps: () => [{
-    method: 'PUT',
+    ...(!draining && { method: 'PUT', body: { draining } }),
     target: device ? path`servers/${server}/devices/${device.id}/drain` : path`servers/${server}/drain`,
-    body: { draining },
     command: [device ? 'device' : 'server', draining ? 'drain' : 'undrain', server, device?.path],
   }],
 });
@@ -34,18 +32,21 @@ export const enterMaintenance = (server) => ({
   }],
 });
 
-export const exitMaintenance = (server) => ({
+export const exitMaintenance = (server, isDown) => ({
   label: 'Exit maintenance',
   title: `End the maintenance of ${server}`,
   role: 'operator',
-  steps: () => [{ target: path`servers/${server}/maintenance/exit`, body: {}, command: ['server', 'maintenance', 'exit', server] }],
+  fields: [{ name: 'noWait', label: 'Do not wait for the server. If it stays down, its mirrors are rebuilt elsewhere', type: 'checkbox', checked: isDown }],
+  steps: ({ noWait }) => [{
+    target: path`servers/${server}/maintenance/exit`, body: { noWait: Boolean(noWait) }, command: ['server', 'maintenance', 'exit', server, noWait && '--no-wait'],
+  }],
 });
 
 export const removeServer = (server) => ({
   label: 'Remove',
   title: `Remove ${server}`,
   role: 'admin',
-  note: 'The cluster forgets the server and its devices.',
+  note: 'The cluster forgets the server and its devices. This cannot be undone.',
   confirm: server,
   steps: () => [{ method: 'DELETE', target: path`servers/${server}`, command: ['server', 'remove', server] }],
 });

@@ -1,7 +1,7 @@
 /** The fields and wording that several actions share. */
 
-import { count } from '../../words.js';
-import { all } from '../api.js';
+import { bytes as bytesText, count } from '../../words.js';
+import { all, get } from '../api.js';
 
 const UNITS = 'KMGT';
 
@@ -31,6 +31,20 @@ export function parseSize(text) {
   const bytes = 512 * Math.ceil(2 * number * 1024 ** UNITS.indexOf(unit));
   return { bytes, word: number.includes('.') ? bytes : `${number}${unit}iB` };
 }
+
+const settingsOf = ({ name, size, policy, labels }) => ({ name, size: bytesText(size), ...policy, labels: JSON.stringify(labels) });
+
+/** Makes a request fail if the volume is no longer the one that the page showed. `reload` then updates it. */
+export const unchanged = (volume) => ({
+  headers: { 'If-Match': volume.etag },
+  async reload() {
+    const [latest] = (await get('volumes', { id: volume.id })).items;
+    if (!latest || latest.etag === volume.etag) return undefined;
+    const before = settingsOf(volume);
+    const changes = Object.entries(settingsOf(Object.assign(volume, latest))).filter(([key, value]) => value !== before[key]);
+    return `Someone else has changed the volume: ${changes.map(([key, value]) => `${key} is now ${value}`).join(', ')}. Send the form again to go on.`;
+  },
+});
 
 /** Names one volume, or counts several. */
 export const subject = (names) => (names.length === 1 ? names[0] : count(names.length, 'volume'));

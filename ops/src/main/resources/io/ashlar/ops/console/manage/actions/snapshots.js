@@ -1,5 +1,5 @@
 import { path } from '../api.js';
-import { keepField, nameField, refuseReplacing, scheduleBody, scheduleFields, scheduleWords, subject } from './fields.js';
+import { keepField, nameField, refuseReplacing, scheduleBody, scheduleFields, scheduleWords, subject, unchanged } from './fields.js';
 
 const SECONDS = { s: 1, m: 60, h: 3600, d: 86_400, w: 604_800 };
 
@@ -24,18 +24,18 @@ export const clone = ({ volume, name: snapshot }) => ({
   }],
 });
 
-export const revert = ({ volume, name }) => ({
+export const revert = ({ volume, name }, found) => ({
   label: 'Revert',
   title: `Revert ${volume} to ${name}`,
   note: `${volume} loses all changes since this snapshot. Its present content is kept in a new snapshot.`,
   confirm: volume,
-  steps: () => [{ target: path`volumes/${volume}/snapshots/${name}/revert`, command: ['snapshot', 'revert', `${volume}@${name}`] }],
+  steps: () => [{ target: path`volumes/${found.name}/snapshots/${name}/revert`, ...unchanged(found), command: ['snapshot', 'revert', `${found.name}@${name}`] }],
 });
 
 export const remove = ({ volume, name }) => ({
   label: 'Delete',
   title: `Delete ${volume}@${name}`,
-  note: 'The content of this snapshot will be lost. The volume and its clones stay as they are.',
+  note: 'The content of this snapshot will be lost, and that cannot be undone. The volume and its clones stay as they are.',
   confirm: name,
   steps: () => [{ method: 'DELETE', target: path`volumes/${volume}/snapshots/${name}`, command: ['snapshot', 'delete', `${volume}@${name}`] }],
 });

@@ -1,9 +1,6 @@
-import { bytes } from '../../words.js';
+import { bytes, duration } from '../../words.js';
 import { path, token, withQuery } from '../api.js';
-import { nameField, parseSize, sizeField, subject } from './fields.js';
-
-/** A change fails if the volume is no longer the one that the page showed. */
-const unchanged = ({ etag }) => ({ 'If-Match': etag });
+import { nameField, parseSize, sizeField, subject, unchanged } from './fields.js';
 
 export const create = () => ({
   label: 'Create volume',
@@ -41,13 +38,13 @@ export const importLive = () => ({
   ],
   steps: ({ name, address, mirrors }) => [{
     target: 'live-imports',
-    body: { name, address, policy: { mirrors: Number(mirrors) } },
+    body: { name, address, policy: { mirrors: Number(mirrors) }, awaitCopy: true },
     command: ['volume', 'import', name || 'NAME', address || 'ADDRESS', '--live', '--mirrors', mirrors],
   }],
 });
 
 /** Has a field for each setting that the API describes, and sends those that the user changes. */
-export const configure = (volume, settings) => ({
+export const configure = (volume, settings, shown = volume.policy) => ({
   label: 'Settings',
   title: `Change the settings of ${volume.name}`,
   fields: settings.map(({ name, option, syntax, description }) => ({
@@ -58,12 +55,12 @@ export const configure = (volume, settings) => ({
     ...(syntax.includes('|') && { options: [...new Set([String(volume.policy[name]), ...syntax.split('|')])] }),
   })),
   steps: (values) => {
-    const changed = settings.filter(({ name }) => values[name] !== String(volume.policy[name]));
+    const changed = settings.filter(({ name }) => values[name] !== String(shown[name]));
     const typed = (name) => ({ number: Number(values[name]), boolean: values[name] === 'true', string: values[name] })[typeof volume.policy[name]];
     return [{
       method: 'PATCH',
       target: path`volumes/${volume.name}/policy`,
-      headers: unchanged(volume),
+      ...unchanged(volume),
       body: Object.fromEntries(changed.map(({ name }) => [name, typed(name)])),
       command: ['volume', 'set', volume.name, changed.map(({ name, option }) => `${option}=${values[name]}`)],
     }];
@@ -77,6 +74,7 @@ export const grow = (volume) => ({
   fields: [sizeField('New size')],
   steps: ({ size }) => [{
     target: path`volumes/${volume.name}/grow`,
+    ...unchanged(volume),
     body: { size: parseSize(size).bytes },
     command: ['volume', 'grow', volume.name, '--size', parseSize(size).word],
   }],
@@ -87,7 +85,7 @@ export const rename = (volume) => ({
   title: `Rename ${volume.name}`,
   note: 'Its existing backups stay under the old name.',
   fields: [nameField('New name', volume.name)],
-  steps: ({ name }) => [{ target: path`volumes/${volume.name}/rename`, body: { name }, command: ['volume', 'rename', volume.name, name] }],
+  steps: ({ name }) => [{ target: path`volumes/${volume.name}/rename`, ...unchanged(volume), body: { name }, command: ['volume', 'rename', volume.name, name] }],
   go: ({ name }) => `volume/${name}`,
 });
 
@@ -102,6 +100,7 @@ export const label = (names) => ({
     return names.map((name) => ({
       method: 'PATCH',
       target: path`volumes/${name}/labels`,
+      item: name,
       body: { set: Object.fromEntries(set), remove: removed.map((line) => line.slice(0, -1)) },
       command: ['volume', 'label', name, set.map((pair) => pair.join('=')), removed],
     }));
@@ -141,20 +140,22 @@ export const release = (name, node, { machine, user }) => ({
   steps: () => [{ method: 'DELETE', target: path`volumes/${name}/publications/${node}`, command: ['release', name, '--yes'] }],
 });
 
-export function remove(volumes, go) {
+export function remove(volumes, { seconds }, go) {
   const names = subject(volumes.map(({ name }) => name));
   const sized = volumes.map(({ name, usedBytes }) => (usedBytes ? `${name} (${bytes(usedBytes)})` : name));
   return {
     label: 'Delete',
     title: `Delete ${names}`,
-    note: `All data of ${sized.join(', ')} will be lost when the undelete period ends, by default after a day. Clones and backups stay.`,
+    note: [`All data of ${sized.join(', ')} will be lost `,
+      seconds ? `after ${duration(seconds)}. Until then, you can undo this under Deleted volumes.` : 'now. This cannot be undone.', ' Clones and backups stay.'],
     confirm: names,
     fields: [{ name: 'snapshots', label: 'Also delete all snapshots', type: 'checkbox' }],
     steps: ({ snapshots }) => volumes.map((volume) => ({
       method: 'DELETE',
       target: withQuery(path`volumes/${volume.name}`, { snapshots: Boolean(snapshots) }),
-      headers: unchanged(volume),
-      item: volume.id,
+      ...unchanged(volume),
+      item: volume.name,
+      once: volume.id,
       command: ['volume', 'delete', volume.name, snapshots && '--snapshots'],
     })),
     go,
@@ -184,7 +185,7 @@ export const purge = ({ name, id }) => ({
   label: 'Purge',
   role: 'admin',
   title: `Purge ${name}~${id}`,
-  note: 'All its data will be lost now.',
+  note: 'All its data will be lost now. This cannot be undone.',
   confirm: name,
   steps: () => [{ method: 'DELETE', target: path`deleted-volumes/${id}`, command: ['volume', 'purge', `${name}~${id}`] }],
 });

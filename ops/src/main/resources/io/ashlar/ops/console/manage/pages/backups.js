@@ -46,7 +46,7 @@ export async function backupSummary(_, later) {
 /** Shows what the metadata group has recorded of a volume's backups. It needs no access to a store. */
 export function recordedBackups({ lastBackup: last, backupSchedules }) {
   return [
-    quiet(last ? `Last good backup: ${duration(last.ageSeconds)} ago, in ${last.store}.` : 'No backup is recorded.'),
+    quiet(last ? `Last backup: ${duration(last.ageSeconds)} ago, in ${last.store}.` : 'No backup is recorded.'),
     backupSchedules.map(({ period, store, failure }) => [quiet(`Scheduled every ${period} to ${store}.`), failed(failure)]),
   ];
 }
@@ -72,7 +72,8 @@ function scheduleList(rows, empty, stores = []) {
     ['Schedule of', (row) => [volumeLinks(row.volumes), row.unnamed > 0 && ` and ${row.unnamed} more`, failed(row.failure), failed(row.drill?.failure)], '.long'],
     ['Store', (row) => row.store ?? 'not offered here', '.wide'],
     ['Every', scheduleText],
-    ['Last good', (row) => element(row.overdue ? 'span.at-risk' : 'span', {}, time(row.lastGood), row.overdue && ', overdue')],
+    ['Last backup', (row) => [element(row.overdue ? 'span.at-risk' : 'span', {}, time(row.lastGood), row.overdue && ', overdue'),
+      row.damaged?.length > 0 && failed(`damaged backups of ${row.damaged.join(', ')}`)]],
     ['Next', (row) => time(row.next), '.wide'],
     ['State', (row) => row.state, '.wide'],
     ['', (row) => buttons(action.run(row, stores), action.unschedule(row, stores))],
@@ -82,7 +83,7 @@ function scheduleList(rows, empty, stores = []) {
 function backupList(rows, store, volumeId) {
   const isOwn = (row) => row.volumeId === volumeId;
   return list(rows, [
-    [`Backup in ${store}`, (row) => [row.name, row.damaged ? failed('damaged') : volumeId && !isOwn(row) && failed('of an earlier volume with this name')], '.long'],
+    [`Backup in ${store}`, (row) => [row.name, failed(row.damage), row.damaged ? failed('damaged') : volumeId && !isOwn(row) && failed('of an earlier volume with this name')], '.long'],
     ['Content of', (row) => row.at && time(row.at), '.wide'],
     ['Data', (row) => size(row.data), '.number'],
     ['', (row) => buttons(...(row.damaged ? [] : [action.restore(row), action.verify(row), isOwn(row) && action.overwrite(row)]), action.remove(row))],

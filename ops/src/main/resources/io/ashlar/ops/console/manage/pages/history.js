@@ -1,5 +1,6 @@
 /** The pages of jobs, of events and of the audit log. */
 
+import { element } from '../../dom.js';
 import { cancelButton, jobName, jobState } from '../activity.js';
 import { PAGE, clusterState, costly, get } from '../api.js';
 import { filter, list, pager, time, volumeLink } from '../widgets.js';
@@ -11,11 +12,17 @@ export async function jobs({ query: { cursor } }) {
     below: [list(page.items, [
       ['Started', (job) => time(job.createdAt), '.wide.short'],
       ['Job', jobName],
-      ['Volume', (job) => job.volume && volumeLink(job.volume)],
+      ['Subject', subjectOf, '.long'],
+      ['Actor', (job) => job.actor, '.quiet.wide'],
       ['State', jobState, '.long'],
       ['', cancelButton],
     ], 'No job has run in the last 24 hours.'), pager(page)],
   });
+}
+
+function subjectOf({ volume, subject = {} }) {
+  const others = Object.entries(subject).filter(([kind, name]) => kind !== 'volume' || name !== volume);
+  return [volume && volumeLink(volume), others.map(([kind, name]) => element('div.quiet', {}, `${kind} `, element('bdi', {}, name)))];
 }
 
 export function eventList(items) {

@@ -17,7 +17,7 @@ export async function servers({ query: { cursor } }) {
       ['NBD address', (row) => row.nbd, '.wide'],
       ['Version', (row) => row.version, '.wide'],
       ['Mirrors', (row) => row.mirrors.toLocaleString('en'), '.number.wide'],
-      ['', (row) => buttons(row.maintenance ? exitMaintenance(row.name) : enterMaintenance(row.name), drain(!row.draining, row.name))],
+      ['', (row) => buttons(row.maintenance ? exitMaintenance(row.name, row.state !== 'alive') : enterMaintenance(row.name), drain(!row.draining, row.name))],
     ], 'No server has joined yet.'), pager(page)],
     below: section('Devices', false, list(devices, [
       ['Server', (row) => row.server, '.short'],

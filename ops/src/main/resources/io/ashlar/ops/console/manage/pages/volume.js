@@ -16,9 +16,10 @@ import { labelsOf, mirrorsOf, stateOf } from './volumes.js';
 const MAX_CLONES = 200;
 
 async function read(at) {
-  const [space, placement, publications, snapshots, stores, { settings }] = await Promise.all([
-    get(`${at}/space`), get(`${at}/placement`), all(`${at}/publications`), all(`${at}/snapshots`), all('backup-stores'), costly('volume-settings')]);
-  return { space, placement, publications, snapshots, stores, settings };
+  const [space, placement, publications, snapshots, stores, { settings }, undeletion] = await Promise.all([
+    get(`${at}/space`), get(`${at}/placement`), all(`${at}/publications`), all(`${at}/snapshots`), all('backup-stores'), costly('volume-settings'),
+    get('undelete-period')]);
+  return { space, placement, publications, snapshots, stores, settings, undeletion };
 }
 
 /** Takes the same parts from the output of 'volume show', which tells less about hosts and snapshots than the API. */
@@ -29,12 +30,12 @@ async function readAnonymously(name) {
     return { ...row, nvme: target, nbd: !target && { export: row.export, uris: report.uris.map((uri) => uri.replace(/[^/]*$/, row.export)) } };
   });
   const { snapshots } = report;
-  return { space: space ?? { volume: {}, snapshots }, placement: report, publications, snapshots, stores: [], settings: [], report };
+  return { space: space ?? { volume: {}, snapshots }, placement: report, publications, snapshots, stores: [], settings: [], undeletion: {}, report };
 }
 
 export async function volume({ name }, later) {
   const at = `volumes/${name}`;
-  const [found, { space, placement, publications, snapshots, stores, settings, report }] = await Promise.all([get(at), anonymous ? readAnonymously(name) : read(at)]);
+  const [found, { space, placement, publications, snapshots, stores, settings, undeletion, report }] = await Promise.all([get(at), anonymous ? readAnonymously(name) : read(at)]);
   const group = found.labels['ashlar.io/replication'];
   const role = group && !anonymous && await get(`replications/${group}`).then((row) => row.role, () => undefined);
   const isReplica = role ? role !== 'primary' : found.condition.causes.includes('replica');
@@ -47,7 +48,7 @@ export async function volume({ name }, later) {
   return () => ({
     title: name,
     actions: buttons(!isReplica && action.grow(found), action.configure(found, settings), action.rename(found), action.label([name]),
-      found.dependent && action.flatten(name), action.protect(found), !group && !found.deleteProtection && action.remove([found], () => 'volumes')),
+      found.dependent && action.flatten(name), action.protect(found), !group && !found.deleteProtection && action.remove([found], undeletion, () => 'volumes')),
     above: [
       element('div.labels.full', {}, labelsOf(found, Infinity)),
       summary(found, space.volume, anonymous ? group : group && link(`#replication?prefix=${group}`, `${role ?? 'member'} of ${group}`)),
@@ -146,14 +147,15 @@ function scheduleLine(row) {
   return [element('div.buttons', {}, quiet(`Every ${scheduleText(row)}, keeping ${row.keep}. Next: ${time(row.next)}`), buttons(snapshot.unschedule(row))), failed(row.failure)];
 }
 
-function tree({ name }, snapshots, sizes, clones, isReplica) {
+function tree(found, snapshots, sizes, clones, isReplica) {
+  const { name } = found;
   const children = Map.groupBy(clones.items, ({ parent }) => snapshots.find((row) => parent === `${name}@${row.name}`));
   const clonesOf = (row) => children.has(row) && element('ul', {}, children.get(row).map((clone) =>
     element('li', {}, volumeLink(clone.name), element('span.quiet', {}, ` · clone, ${size(clone.usedBytes)} of its own`))));
   const branch = (row) => element('li', {}, element('div.heading', {},
     element('span', {}, `@${row.name}`, element('span.quiet', {}, row.state === 'taken'
       ? ` · ${time(row.at)}, ${row.consistency}-consistent, deleting frees ${size(sizes.find(({ id }) => id === row.id)?.freesBytes)}` : ' · pending')),
-    row.state === 'taken' && buttons(snapshot.clone(row), !isReplica && snapshot.revert(row), snapshot.remove(row))), clonesOf(row));
+    row.state === 'taken' && buttons(snapshot.clone(row), !isReplica && snapshot.revert(row, found), snapshot.remove(row))), clonesOf(row));
   return [
     element('ul', {}, element('li', {}, name, element('ul', {},
       snapshots.toSorted((a, b) => b.id - a.id).map(branch),

@@ -9,7 +9,7 @@ import { PAGE, all, costly, get, may, token } from '../api.js';
 import { anonymous } from '../session.js';
 import { asOf, buttons, choice, filter, list, pager, section, size, time, volumeLink } from '../widgets.js';
 
-/** The ids of the selected volumes. An action takes only those that the page shows. */
+/** The ids of the selected volumes. One that the page no longer shows is deselected. */
 const selected = new Set();
 addEventListener('hashchange', () => selected.clear());
 
@@ -52,22 +52,24 @@ function checkbox(text, items) {
 }
 
 export async function volumes({ query: { search, health, sort, cursor, deletedCursor } }) {
-  const [page, stores, deleted] = await Promise.all([
+  const [page, stores, deleted, undeletion] = await Promise.all([
     search || health || sort
       ? costly('volumes', { search, health, sort: sort ?? 'name', cursor, limit: PAGE })
       : get('volumes', { cursor, limit: PAGE }),
     !anonymous && all('backup-stores'),
     !anonymous && get('deleted-volumes', { cursor: deletedCursor, limit: PAGE }),
+    !anonymous && get('undelete-period'),
   ]);
   const backups = !token.prefix && page.items.length > 0 && await get(`./last-backups/${page.items.map(({ id }) => id).join(',')}`);
   return () => {
     const chosen = page.items.filter(({ id }) => selected.has(id));
+    selected.difference(new Set(chosen.map(({ id }) => id))).forEach((id) => selected.delete(id));
     const names = chosen.map(({ name }) => name);
     return {
       title: 'Volumes',
       actions: chosen.length
         ? [element('span', {}, `${chosen.length} selected`),
-          buttons(snapshot.take(names), backup.create(names, stores), backup.schedule(names, stores), label(names), remove(chosen))]
+          buttons(snapshot.take(names), backup.create(names, stores), backup.schedule(names, stores), label(names), remove(chosen, undeletion))]
         : buttons(importLive(), create()),
       above: element('div.buttons', {},
         filter('search', 'Search names and labels'), choice('health', 'Any state', ['', 'healthy', 'degraded', 'unavailable']), asOf(page)),
