@@ -124,7 +124,10 @@ public record MachineList(
         return machines.stream().filter(Machine::isMember).toList();
     }
 
-    /** Returns the part that a machine is told. A host does not learn of other hosts. */
+    /**
+     * Returns the part that a machine is told. A host does not learn of other hosts. Its key may
+     * have been replaced since its request was authenticated.
+     */
     public MachineList visibleTo(Machine machine) {
         return with(
                 version,
@@ -132,7 +135,7 @@ public record MachineList(
                         .filter(one ->
                                 machine.isMember()
                                         || one.isMember()
-                                        || one.key().equals(machine.key()))
+                                        || one.name().equals(machine.name()))
                         .toList());
     }
 

@@ -82,4 +82,43 @@ class KeyStateTest {
                         .getFirst()
                         .after(KeyState.Step.SWITCH, fetched));
     }
+
+    @Test
+    void aHostStaysInItsListWhenItsKeyIsSwitchedDuringItsRequest() {
+        Machine member =
+                new Machine(
+                        "member",
+                        Machine.Role.MEMBER,
+                        key(1),
+                        Optional.of(new HostPort("10.0.0.1", 1)),
+                        Optional.empty(),
+                        List.of());
+        Machine authenticated =
+                new Machine(
+                        "host",
+                        Machine.Role.HOST,
+                        key(2),
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of());
+        Machine switched =
+                new Machine(
+                        "host",
+                        Machine.Role.HOST,
+                        key(3),
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of());
+        KeyState keys =
+                new KeyState(KeyState.nameOf(switched), key(3), Optional.empty(), List.of(key(2)));
+        MachineList list =
+                new MachineList(
+                        1,
+                        "ca",
+                        MachineList.DEFAULT_LIFETIME.toMillis(),
+                        List.of(member, switched),
+                        List.of(keys));
+
+        assertEquals(list, list.visibleTo(authenticated));
+    }
 }
