@@ -58,6 +58,7 @@
     <grpc.version>1.86.0</grpc.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <angus-mail.version>2.0.5</angus-mail.version>
+    <chart-js.version>4.6.4</chart-js.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>

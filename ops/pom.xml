@@ -116,6 +116,43 @@
             </configuration>
           </execution>
           <execution>
+            <!-- The console's chart library, with its licence. -->
+            <id>chart-js</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <overWriteReleases>true</overWriteReleases>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>chart.js</artifactId>
+                  <version>${chart-js.version}</version>
+                  <includes>**/chart.umd.min.js</includes>
+                  <outputDirectory>${project.build.outputDirectory}/io/ashlar/ops/console/lib</outputDirectory>
+                  <fileMappers>
+                    <org.codehaus.plexus.components.io.filemappers.MergeFileMapper>
+                      <targetName>chart.js</targetName>
+                    </org.codehaus.plexus.components.io.filemappers.MergeFileMapper>
+                  </fileMappers>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>chart.js</artifactId>
+                  <version>${chart-js.version}</version>
+                  <includes>**/LICENSE.md</includes>
+                  <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
+                  <fileMappers>
+                    <org.codehaus.plexus.components.io.filemappers.MergeFileMapper>
+                      <targetName>LICENSE-Chart.js.md</targetName>
+                    </org.codehaus.plexus.components.io.filemappers.MergeFileMapper>
+                  </fileMappers>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
             <id>class-path</id>
             <phase>package</phase>
             <goals>

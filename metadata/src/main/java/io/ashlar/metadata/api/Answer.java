@@ -31,6 +31,7 @@ import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JoinTokenRow;
+import io.ashlar.metadata.model.LoadSum;
 import io.ashlar.metadata.model.MirrorReservation;
 import io.ashlar.metadata.model.MoveView;
 import io.ashlar.metadata.model.NewsRow;
@@ -69,6 +70,7 @@ import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.ReplicationView;
 import io.ashlar.metadata.model.replication.settings.GroupSettings;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -655,5 +657,39 @@ public sealed interface Answer {
         public AuditRows {
             rows = List.copyOf(rows);
         }
+    }
+
+    /**
+     * The past load.
+     *
+     * @param points oldest first, without the intervals whose load is unknown
+     * @param growthBytesPerDay of the used space, if there are enough recent samples
+     */
+    record History(List<Point> points, long nowMillis, Optional<Long> growthBytesPerDay)
+            implements Answer {
+        /** Copies the list. */
+        public History {
+            points = List.copyOf(points);
+        }
+
+        /** Returns when no space is left at that growth, if that is within ten years. */
+        public Optional<Instant> full() {
+            return growthBytesPerDay
+                    .filter(growth -> growth > 0)
+                    .flatMap(growth ->
+                            points.reversed().stream()
+                                    .flatMap(point -> point.load.space().stream())
+                                    .findFirst()
+                                    .map(space ->
+                                            (double) (space.usableBytes() - space.usedBytes())
+                                                    / growth))
+                    .filter(days -> days < 3650)
+                    .map(days ->
+                            Instant.ofEpochMilli(
+                                    nowMillis + (long) (days * Duration.ofDays(1).toMillis())));
+        }
+
+        /** One interval. */
+        public record Point(long startMillis, int samples, LoadSum load) {}
     }
 }

@@ -30,6 +30,7 @@ import io.ashlar.metadata.model.DrillRun;
 import io.ashlar.metadata.model.EncryptionRow;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentFlush;
+import io.ashlar.metadata.model.HistoryRow;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.IdentityRow;
@@ -1091,6 +1092,9 @@ public sealed interface Command {
      * fails with {@code NOT_FOUND}.
      */
     record ChangeVerification(VerificationRow row) implements Command {}
+
+    /** Adds an interval to the history, unless that has it. The leader sends it. */
+    record RecordLoad(HistoryRow row) implements Command {}
 
     /** Adds a receiver of notifications. Repeating it with the same id changes nothing. */
     record AddReceiver(ReceiverRow row) implements Command {}

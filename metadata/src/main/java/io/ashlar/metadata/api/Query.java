@@ -7,6 +7,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.AttachedClient;
 import io.ashlar.metadata.model.AuditFilter;
 import io.ashlar.metadata.model.ClusterVersion;
+import io.ashlar.metadata.model.HistoryPeriod;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.NvmeConnection;
@@ -630,5 +631,12 @@ public sealed interface Query {
      * @param position reads from the record of this number on, or backwards from the one before it
      */
     record ReadAudit(long position, boolean backwards, int count, AuditFilter filter)
+            implements Query {}
+
+    /**
+     * Asks for the past load of a volume, a server, or else the cluster. The answer is {@link
+     * Answer.History}.
+     */
+    record ShowHistory(HistoryPeriod period, Optional<ServerId> server, Optional<VolumeId> volume)
             implements Query {}
 }

@@ -293,6 +293,7 @@ public final class Chronicle {
                     Event.ClusterFormed _,
                     Event.DeliveryRecorded _,
                     Event.VerificationChanged _,
+                    Event.LoadRecorded _,
                     Event.DeviceClassSet _,
                     Event.DrillRequested _,
                     Event.DrillStarted _,

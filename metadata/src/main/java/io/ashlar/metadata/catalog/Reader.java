@@ -19,6 +19,7 @@ import io.ashlar.metadata.catalog.health.ReplicationHealth;
 import io.ashlar.metadata.catalog.health.ScheduleProblems;
 import io.ashlar.metadata.catalog.history.OlderClusterEvents;
 import io.ashlar.metadata.catalog.query.CoordinatorWork;
+import io.ashlar.metadata.catalog.query.HistoryLists;
 import io.ashlar.metadata.catalog.query.JobLists;
 import io.ashlar.metadata.catalog.query.LargestUsers;
 import io.ashlar.metadata.catalog.query.MaintenanceProgress;
@@ -173,6 +174,7 @@ public final class Reader {
             case Query.ListServers q -> servers(tables, group, q.details());
             case Query.ShowSpace q -> ServerSpace.answer(tables, group.view(), q.server());
             case Query.ShowUsage q -> UsageLists.answer(tables, group.view(), q);
+            case Query.ShowHistory q -> HistoryLists.answer(tables, group.view(), q);
             case Query.ShowContents q -> UsageLists.answer(tables, group.view(), q);
             case Query.ShowVolumeUsage q -> UsageLists.answer(tables, group.view(), q);
             case Query.ShowAvoided() -> new Answer.Avoidance(group.view().avoided());

@@ -11,6 +11,7 @@ import io.ashlar.metadata.proto.AuditMessages;
 import io.ashlar.metadata.proto.DeletionRows;
 import io.ashlar.metadata.proto.DrillRows;
 import io.ashlar.metadata.proto.EncryptionMessages;
+import io.ashlar.metadata.proto.HistoryMessages;
 import io.ashlar.metadata.proto.HostKeyMessages;
 import io.ashlar.metadata.proto.LabelRows;
 import io.ashlar.metadata.proto.MachineMessages;
@@ -45,6 +46,7 @@ public final class RowMessages {
                     ReceiverRows.class,
                     SourceRows.class,
                     HostKeyMessages.class,
+                    HistoryMessages.class,
                     EncryptionMessages.class,
                     DeletionRows.class,
                     LabelRows.class,

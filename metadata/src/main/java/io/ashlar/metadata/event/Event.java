@@ -29,6 +29,7 @@ import io.ashlar.metadata.model.EncryptionRow;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.HistoryRow;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.HostKeyRow;
@@ -722,6 +723,9 @@ public sealed interface Event {
      * version before this one, and the runner of a running claim exists.
      */
     record VerificationChanged(VerificationRow row, boolean removed) implements Event {}
+
+    /** An interval of the history has ended. Precondition: it is not recorded. */
+    record LoadRecorded(HistoryRow row) implements Event {}
 
     /**
      * The derived schedules of some volumes were created, changed or removed. New schedules get the

@@ -74,7 +74,8 @@ final class EventLevels {
                     Event.RequestsExpired _ ->
                     15;
             case Event.SourceChanged _, Event.SourceAbandoned _ -> 16;
-            case Event.VerificationChanged _, Event.EncryptionConfigured _ -> V0_4_0;
+            case Event.VerificationChanged _, Event.LoadRecorded _, Event.EncryptionConfigured _ ->
+                    V0_4_0;
             case Event.OperationStarted e when e.operation().row().details().isPresent() -> V0_4_0;
             case Event.BackupForgotten _, Event.TokenRenewed _, Event.FreezeRecorded _ -> V0_4_0;
             case Event.Overridden e when e.needsSource() -> V0_4_0;

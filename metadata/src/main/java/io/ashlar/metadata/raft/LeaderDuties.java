@@ -44,6 +44,7 @@ import io.ashlar.metadata.raft.leader.AgendaUpdater;
 import io.ashlar.metadata.raft.leader.DutyTimer;
 import io.ashlar.metadata.raft.leader.GroupEventLogger;
 import io.ashlar.metadata.raft.leader.LeaderCommands;
+import io.ashlar.metadata.raft.leader.LoadRecorder;
 import io.ashlar.metadata.raft.leader.LogLagDetector;
 import io.ashlar.metadata.raft.leader.PeerLevels;
 import io.ashlar.metadata.raft.leader.ProblemLogger;
@@ -130,6 +131,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final UpgradeFinalizer finalizer = new UpgradeFinalizer();
     private final VolumeScan volumes = new VolumeScan();
     private final VerificationSync verifications = new VerificationSync();
+
     private final Balancer balancer = new Balancer();
     private final Schedules schedules = new Schedules();
     private final SpaceRelief space = new SpaceRelief();
@@ -144,6 +146,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final ReadLease lease = new ReadLease();
     private final PeerLevels levels;
     private final AgendaUpdater agenda;
+    private final LoadRecorder load;
     private final LeaderCommands leaderCommands = new LeaderCommands(this::propose);
     private volatile GroupMembers members = GroupMembers.NONE;
     private final ProcessProbe probe =
@@ -175,6 +178,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         this.timer = new DutyTimer(config.sessionTerm());
         this.slowLeader = new SlowLeaderTransfer(config.id(), config.self().address());
         this.agenda = new AgendaUpdater(config.id());
+        this.load = new LoadRecorder(config.id(), this::propose);
         this.levels =
                 new PeerLevels(
                         new GroupAdminClient(config.tls())::level, Thread::startVirtualThread);
@@ -470,6 +474,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             impairedHosts = Set.of();
             finalizer.restart();
             volumes.restart();
+            load.restart();
             agenda.restart();
             slowLeader.restart(System.nanoTime());
         }
@@ -482,6 +487,9 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         List<Command> due = tables.orElseThrow().read(view -> due(view, planning));
         long applied = division.getInfo().getLastAppliedIndex();
         agenda.poll(tables.orElseThrow(), applied, observed);
+        if (planning) {
+            load.poll(tables.orElseThrow(), observed);
+        }
         return due;
     }
 
@@ -563,6 +571,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         long now = System.nanoTime();
         observed = observe(view, now);
         List<Command> due = new ArrayList<>(sessions.due(view, now));
+
         if (planning) {
             due.addAll(repairs.due(view, observed, now));
             copies.poll(view, observed, now);
@@ -680,5 +689,6 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         ticker.shutdownNow();
         connections.ifPresent(PeerConnections::close);
         agenda.close();
+        load.close();
     }
 }

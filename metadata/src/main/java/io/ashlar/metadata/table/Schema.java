@@ -20,6 +20,8 @@ import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.EncryptionRow;
 import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.HistoryPeriod;
+import io.ashlar.metadata.model.HistoryRow;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.HostKeyRow;
 import io.ashlar.metadata.model.HostSubsystem;
@@ -615,6 +617,14 @@ public final class Schema {
                     "verifications",
                     KeyFormat.TEXT,
                     message(VerificationRow.class),
+                    StorageFormat.SAFE_DEFAULTS);
+
+    /** The past load, by {@link HistoryPeriod#key}. */
+    public static final TableSpec<Long, HistoryRow> HISTORY =
+            declare(
+                    "history",
+                    KeyFormat.NUMBER,
+                    message(HistoryRow.class),
                     StorageFormat.SAFE_DEFAULTS);
 
     /** The records of the audit log. */

@@ -51,7 +51,7 @@ class AuditTest {
             RecordIdleExtents RecordPeerSettings RecordRequest RecordTrimmed RegisterRunner ReleaseHold
             ReleaseLease RelistMirror RemoveRunner RemoveSource ReportCertificates ReportDevice ReportPeriod
             ReportRemote ReportRollback ReportSource ReturnServer ServePeer SetDeviceSlow SnapshotTaken
-            UpdateOperation UpdateRewrite
+            UpdateOperation UpdateRewrite RecordLoad
             """;
 
     private PairCluster cluster = new PairCluster();

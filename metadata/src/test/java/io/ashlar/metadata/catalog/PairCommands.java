@@ -14,6 +14,7 @@ import io.ashlar.common.id.Opener;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.codec.HistorySamples;
 import io.ashlar.metadata.codec.MachineSamples;
 import io.ashlar.metadata.model.AuditEntry;
 import io.ashlar.metadata.model.BackupRow;
@@ -345,6 +346,7 @@ final class PairCommands {
                 new Command.SetStore(new StoreRow("main", "/main", "id", "sealed", "", true, 1, 2)),
                 new Command.RemoveStore("main", "id"),
                 new Command.ChangeVerification(VerificationRow.initial("/main", "main", 1)),
+                new Command.RecordLoad(HistorySamples.ROW),
                 new Command.AddReceiver(
                         new ReceiverRow(
                                 "hook",

@@ -61,6 +61,7 @@ import io.ashlar.metadata.model.FailureTolerance;
 import io.ashlar.metadata.model.FlushedPosition;
 import io.ashlar.metadata.model.FoundSnapshot;
 import io.ashlar.metadata.model.Freeze;
+import io.ashlar.metadata.model.HistoryPeriod;
 import io.ashlar.metadata.model.Hold;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.Holder;
@@ -840,8 +841,8 @@ public final class Samples {
                 new Event.MachinesChanged(
                         2, MachineSamples.REPLACING, Optional.empty(), "new keys"),
                 new Event.EncryptionConfigured(ENCRYPTION),
-                new Event.BackupForgotten(
-                        VOLUME, "/store", BACKUP.snapshot(), Optional.of(BACKUP)));
+                new Event.BackupForgotten(VOLUME, "/store", BACKUP.snapshot(), Optional.of(BACKUP)),
+                new Event.LoadRecorded(HistorySamples.ROW));
     }
 
     static List<Command> commands() {
@@ -1153,8 +1154,8 @@ public final class Samples {
                         UUID_1,
                         false,
                         Optional.of(
-                                new OperationRow.Details(
-                                        "token:a", Map.of("server", "s1"), true))));
+                                new OperationRow.Details("token:a", Map.of("server", "s1"), true))),
+                new Command.RecordLoad(HistorySamples.ROW));
     }
 
     private static final ServerReport REPORT =
@@ -1379,7 +1380,10 @@ public final class Samples {
                 new Ask.Of(new Query.ReadAudit(7, true, 9, new AuditFilter("a", "b", "c", "d"))),
                 new Ask.Of(new Query.ListSecrets("a")),
                 new Ask.Of(new Query.ShowEncryption()),
-                new Ask.Of(new Query.ReadMasterKeys()));
+                new Ask.Of(new Query.ReadMasterKeys()),
+                new Ask.Of(
+                        new Query.ShowHistory(
+                                HistoryPeriod.MONTH, Optional.of(SERVER), Optional.of(VOLUME))));
     }
 
     static List<Reply> replies() {
@@ -2026,7 +2030,12 @@ public final class Samples {
                                 Optional.of("a"))),
                 new Reply.Answered(new Answer.Encryption(ENCRYPTION)),
                 new Reply.Answered(
-                        new Answer.TablePart(List.of(new TableRow.Encryption(ENCRYPTION)), true)));
+                        new Answer.TablePart(List.of(new TableRow.Encryption(ENCRYPTION)), true)),
+                new Reply.Answered(
+                        new Answer.History(
+                                List.of(new Answer.History.Point(5, 300, HistorySamples.LOAD)),
+                                7,
+                                Optional.of(9L))));
     }
 
     /** Puts one row into every table. */
@@ -2062,6 +2071,7 @@ public final class Samples {
         tables.table(Schema.SELECTED).put(VOLUME, SELECTED);
         tables.table(Schema.STORES).put(STORE.name(), STORE);
         tables.put(Schema.SECRET_TIMES, MachineSamples.TIME.name(), MachineSamples.TIME);
+        tables.put(Schema.HISTORY, 0L, HistorySamples.ROW);
         tables.table(Schema.VERIFICATIONS).put(VERIFICATION.location(), VERIFICATION);
         tables.table(Schema.RECEIVERS).put(RECEIVER.name(), RECEIVER);
         tables.table(Schema.SOURCES).put(VOLUME, SOURCE);

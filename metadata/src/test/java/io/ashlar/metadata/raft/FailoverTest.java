@@ -12,7 +12,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.codec.HistorySamples;
+import io.ashlar.metadata.model.HistoryPeriod;
+import io.ashlar.metadata.model.HistoryRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeView;
@@ -23,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -57,6 +62,27 @@ class FailoverTest {
 
     private static long firstOfLog(PeerConfig config) {
         return numbers(config, "current", "log_(?:inprogress_)?(\\d+).*").getFirst();
+    }
+
+    @Test
+    void theLoadHistorySurvivesItsLeaderAndARestartOfAll(@TempDir Path directory) {
+        try (TestGroup group = TestGroup.withLongSessions(directory);
+                RaftMetadataClient client = group.startAll().client()) {
+            HistoryRow row =
+                    HistorySamples.ROW.at(
+                            HistoryPeriod.DAY.start(System.currentTimeMillis() - 3_600_000));
+            client.submit(new Command.RecordLoad(row), Answer.Done.class);
+            Query query =
+                    new Query.ShowHistory(HistoryPeriod.DAY, Optional.empty(), Optional.empty());
+            List<Answer.History.Point> expected =
+                    List.of(new Answer.History.Point(row.startMillis(), 300, HistorySamples.LOAD));
+
+            group.stop(group.leader());
+            assertEquals(expected, client.ask(query, Answer.History.class).points());
+            group.stopAll();
+            group.startAll();
+            assertEquals(expected, client.ask(query, Answer.History.class).points());
+        }
     }
 
     @Test

@@ -37,7 +37,9 @@ final class AnonymousApi {
                     "listServers",
                     "getSpace",
                     "getCapacity",
-                    "getRates");
+                    "getRates",
+                    "getHistory",
+                    "getVolumeHistory");
 
     private static final int MAX_CACHED = 16;
 

@@ -1,14 +1,11 @@
-/** Draws line charts as inline SVG. */
-import { element, graphic } from './dom.js';
+/** Draws line charts with Chart.js. */
+import { element } from './dom.js';
+import './lib/chart.js';
 import { moment } from './words.js';
 
-const HEIGHT = 120;
-const MARGIN = { left: 66, right: 2, top: 8, bottom: 20 };
-/** Samples that are further apart are not connected. */
-const GAP_MILLIS = 5000;
-/** The time axis shows the shortest of these that covers all samples. */
-const SPANS = [60_000, 120_000, 240_000, 600_000];
-export const LONGEST_MILLIS = SPANS.at(-1);
+const COLOURS = ['--first', '--second'];
+
+const colour = (name) => getComputedStyle(document.documentElement).getPropertyValue(name);
 
 /** The lowest round value of at least `value`. Half of it is also round. */
 function ceiling(value, binary) {
@@ -17,97 +14,85 @@ function ceiling(value, binary) {
   return power * [1, 2, 4, 6, 8, 10].find((factor) => factor * power >= value);
 }
 
-/** Splits samples into runs of [time, value] without a missing value or a long pause. */
-export function runs(samples, key) {
-  const all = [];
-  let last = -Infinity;
-  for (const { at, rate } of samples) {
-    const value = rate?.[key];
-    if (value === undefined) {
-      last = -Infinity;
-    } else {
-      if (at - last > GAP_MILLIS) all.push([]);
-      all.at(-1).push([at, value]);
-      last = at;
-    }
-  }
-  return all;
+function ago(millis) {
+  const [unit, name] = millis >= 172_800_000 ? [86_400_000, 'days'] : millis >= 3_600_000 ? [3_600_000, 'h'] : millis >= 60_000 ? [60_000, 'min'] : [1000, 's'];
+  return millis < 1 ? 'now' : `−${Number((millis / unit).toFixed(1))} ${name}`;
 }
 
-function before(millis) {
-  if (!millis) return 'now';
-  return millis < 60_000 ? `−${millis / 1000} s` : `−${millis / 60_000} min`;
+/** A point without neighbours has no line, and needs a dot. */
+function dotIfAlone({ dataset: { data }, dataIndex: i }) {
+  return [i - 1, i + 1].some((n) => typeof data[n]?.y === 'number') ? 0 : 1;
+}
+
+/** Puts ticks at both ends of an axis, and in its middle. */
+function threeTicks(axis) {
+  axis.ticks = [axis.min, (axis.min + axis.max) / 2, axis.max].map((value) => ({ value }));
 }
 
 /**
- * Creates a chart. Its caption has the latest values, or those under the pointer.
+ * Creates a chart. Its caption has the latest values, and the pointer shows the others.
  *
  * @param {object} kind the title, the series as [key, label], a function that formats a value with
  *     its unit, the smallest end of the value axis, and whether that axis counts in powers of two
  */
 export function chart({ title, series, format, least, binary }) {
   const values = series.map(() => element('span'));
-  const when = element('span.quiet');
-  const svg = graphic('svg', { height: HEIGHT, role: 'img', 'aria-label': `${title} over time` });
+  const canvas = element('canvas', { role: 'img' });
   const node = element('figure', {},
     element('figcaption', {},
-      element('h3', {}, title, ' ', when),
+      element('h3', {}, title),
       element('p', {}, ...series.map(([, label], i) =>
         element('span.legend', {}, element(`i.series-${i}`), element('span.quiet', {}, `${label} `), values[i])))),
-    svg);
-  let samples = [];
-  let pointer;
+    element('div.plot', {}, canvas));
+  let drawn;
 
-  function draw() {
-    const now = Date.now();
-    const right = svg.clientWidth - MARGIN.right;
-    if (right <= MARGIN.left) return;
-    const bottom = HEIGHT - MARGIN.bottom;
-    const span = SPANS.find((millis) => millis >= now - (samples[0]?.at ?? now)) ?? LONGEST_MILLIS;
-    const visible = samples.filter(({ at }) => at >= now - span);
-    const lines = series.map(([key]) => runs(visible, key));
-    const top = ceiling(Math.max(least, ...lines.flat(2).map(([, value]) => value)), binary);
-    const x = (at) => right - ((now - at) / span) * (right - MARGIN.left);
-    const y = (value) => bottom - (value / top) * (bottom - MARGIN.top);
-    // 'h0' makes a single sample visible as a dot.
-    const path = (run) => `M${run.map(([at, value]) => `${x(at).toFixed(1)} ${y(value).toFixed(1)}`).join('L')}h0`;
-
-    const wanted = pointer === undefined ? now : now - (span * (right - Math.max(pointer, MARGIN.left))) / (right - MARGIN.left);
-    const chosen = visible.findLast(({ at }) => at <= wanted && wanted - at <= GAP_MILLIS);
-    const marked = pointer !== undefined && chosen;
-    when.textContent = marked ? moment(chosen.at) : '';
-    series.forEach(([key], i) => {
-      const value = chosen?.rate?.[key];
-      values[i].textContent = value === undefined ? '–' : format(value);
+  function create() {
+    const axis = (callback, grid) => ({
+      type: 'linear',
+      afterBuildTicks: threeTicks,
+      border: { display: false },
+      grid: { display: grid, color: () => colour('--line') },
+      ticks: { callback, align: grid ? 'center' : 'inner', color: () => colour('--quiet'), font: { size: 11 } },
     });
-
-    svg.replaceChildren(
-      ...[0, top / 2, top].flatMap((value) => [
-        graphic('path', { class: 'grid', d: `M${MARGIN.left} ${Math.round(y(value)) + 0.5}H${right}` }),
-        graphic('text', { x: MARGIN.left - 6, y: y(value) + 4, 'text-anchor': 'end' }, value ? format(value) : '0')]),
-      ...[[span, 'start'], [span / 2, 'middle'], [0, 'end']].map(([millis, anchor]) =>
-        graphic('text', { x: x(now - millis), y: HEIGHT - 4, 'text-anchor': anchor }, before(millis))),
-      ...(marked ? [graphic('path', { class: 'marker', d: `M${x(chosen.at)} ${MARGIN.top}V${bottom}` })] : []),
-      ...lines.map((line, i) => graphic('path', { class: `line series-${i}`, d: line.map(path).join('') })),
-    );
+    return new Chart(canvas, {
+      type: 'line',
+      data: {
+        datasets: series.map(([, label], i) => ({
+          label, data: [], borderWidth: 1.5, borderDash: i ? [2, 3] : [], borderColor: () => colour(COLOURS[i]), pointRadius: dotIfAlone,
+        })),
+      },
+      options: {
+        animation: false,
+        maintainAspectRatio: false,
+        interaction: { mode: 'index', intersect: false },
+        plugins: {
+          legend: { display: false },
+          tooltip: { displayColors: false, callbacks: { title: ([item]) => item && moment(item.parsed.x), label: (item) => `${item.dataset.label} ${format(item.parsed.y)}` } },
+        },
+        scales: {
+          x: axis(function label(at) { return ago(this.max - at); }, false),
+          y: { ...axis((value) => (value ? format(value) : '0'), true), min: 0 },
+        },
+      },
+    });
   }
-
-  svg.addEventListener('pointermove', (event) => {
-    pointer = event.clientX - svg.getBoundingClientRect().left;
-    draw();
-  });
-  svg.addEventListener('pointerleave', () => {
-    pointer = undefined;
-    draw();
-  });
-  new ResizeObserver(draw).observe(svg);
 
   return {
     node,
-    /** @param {Array} all samples as { at, rate }, oldest first; an undefined rate is unknown */
-    show(all) {
-      samples = all;
-      draw();
+    /** Draws the points, each with its time `at`, oldest first. Those that are more than `gap` apart are not connected. */
+    show({ points, from, until, gap }) {
+      drawn ??= create();
+      const known = series.flatMap(([key]) => points.flatMap((point) => point[key] ?? []));
+      series.forEach(([key], i) => {
+        const latest = until - points.at(-1)?.at <= 2 * gap ? points.at(-1)[key] ?? null : null;
+        values[i].textContent = latest === null ? '–' : format(latest);
+        drawn.data.datasets[i].data = points.flatMap((point, n) =>
+          [...(point.at - points[n - 1]?.at > gap ? [{ x: point.at - gap, y: null }] : []), { x: point.at, y: point[key] ?? null }]);
+      });
+      canvas.ariaLabel = `${title} since ${moment(from)}: ${known.length ? `at most ${format(Math.max(...known))}` : 'no samples'}`;
+      Object.assign(drawn.options.scales.x, { min: from, max: until });
+      drawn.options.scales.y.max = ceiling(Math.max(least, ...known), binary);
+      drawn.update();
     },
   };
 }

@@ -16,11 +16,3 @@ export function element(name, attributes = {}, ...children) {
   made.append(...children.flat(Infinity).filter((child) => (child ?? false) !== false));
   return made;
 }
-
-/** Creates an SVG element. */
-export function graphic(tag, attributes, ...children) {
-  const made = document.createElementNS('http://www.w3.org/2000/svg', tag);
-  for (const [key, value] of Object.entries(attributes)) made.setAttribute(key, value);
-  made.append(...children);
-  return made;
-}

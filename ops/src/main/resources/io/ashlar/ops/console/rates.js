@@ -1,17 +1,12 @@
-/** Keeps the recent I/O rates in the page, and shows them in charts. */
-import { LONGEST_MILLIS, chart } from './chart.js';
-import { element } from './dom.js';
-import { bytes, latency, short } from './words.js';
+/** Keeps the recent I/O rates in the page. */
 
 /** The number of busiest volumes whose rates each sample keeps. A server reports as many. */
 const KEPT = 100;
 const IDLE = total([]);
 
-const KINDS = [
-  { title: 'Requests', series: [['reads', 'Reads'], ['writes', 'Writes']], format: (value) => `${short(value)}/s`, least: 10 },
-  { title: 'Throughput', series: [['readBytes', 'Read'], ['writtenBytes', 'Written']], format: (value) => `${bytes(value)}/s`, least: 1024, binary: true },
-  { title: 'Latency', series: [['waitMillis', 'Mean']], format: latency, least: 0.2 },
-];
+/** The time axis shows the shortest of these that covers all samples. */
+const SPANS = [60_000, 120_000, 240_000, 600_000];
+const GAP_MILLIS = 5000;
 
 const samples = [];
 let latest = new Map();
@@ -39,21 +34,16 @@ export function record({ volumes }) {
     volumes: new Map(volumes.slice(0, KEPT).map((volume) => [volume.volume, total([volume])])),
     complete: volumes.length < KEPT,
   });
-  while (samples[0].at < at - LONGEST_MILLIS) samples.shift();
+  while (samples[0].at < at - SPANS.at(-1)) samples.shift();
 }
 
 /** The latest rates of a volume, if it has any I/O or a resync. */
 export const ratesOf = (name) => latest.get(name);
 
-/** Creates the three charts. `show` draws the named volume, or without a name the whole cluster. */
-export function rateCharts() {
-  const charts = KINDS.map(chart);
-  return {
-    node: element('div.charts', {}, ...charts.map(({ node }) => node)),
-    show(name) {
-      const rates = samples.map(({ at, all, volumes, complete }) =>
-        ({ at, rate: name ? volumes.get(name) ?? (complete ? IDLE : undefined) : all }));
-      charts.forEach((one) => one.show(rates));
-    },
-  };
+/** Returns what a chart shows of the named volume, or without a name of all. */
+export function recent(name) {
+  const until = Date.now();
+  const span = SPANS.find((millis) => millis >= until - (samples[0]?.at ?? until)) ?? SPANS.at(-1);
+  const points = samples.map(({ at, all, volumes, complete }) => ({ at, ...(name ? volumes.get(name) ?? (complete && IDLE) : all) }));
+  return { points, from: until - span, until, gap: GAP_MILLIS };
 }

@@ -123,6 +123,8 @@ class AccessTest {
             listJobs pvPVOA
             getJob pvPVOA
             getRates pvPVOA
+            getHistory vVOA
+            getVolumeHistory pvPVOA
             listStoredVolumes pvPVOA
             listRemotes vVOA
             setRemote A {}
@@ -382,7 +384,7 @@ class AccessTest {
                         .filter(probe -> probe.allowed.contains("P"))
                         .filter(probe -> !probe.on("x").equals(probe.on("y")))
                         .toList();
-        assertEquals(47, naming.size());
+        assertEquals(48, naming.size());
         for (Probe probe : naming) {
             ApiClient.Reply reply = tenant.send(probe.on("b-secret"));
             reply.expectProblem(403, "DENIED", "start with 'a-'");

@@ -2,6 +2,12 @@ package io.ashlar.ops.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.HistoryPeriod;
+import io.ashlar.metadata.model.HistoryRow;
+import io.ashlar.metadata.model.LoadSum;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ServerReport;
@@ -9,13 +15,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The requests that the API has for its console. */
 class ConsoleRoutesTest {
@@ -97,6 +107,30 @@ class ConsoleRoutesTest {
                 tenant.send("GET /v1/rates").expect(200).findValuesAsString("volume"));
         assertEquals(
                 4096, tenant.send("GET /v1/rates").expect(200).findPath("copyLeftBytes").asInt());
+    }
+
+    @Test
+    void theHistoryHasMeansAndATenantSeesOnlyItsOwnVolumes() {
+        api.createWithSnapshot("a-1", "b-1");
+        VolumeId own = api.cluster.volume("a-1").volume().id();
+        LoadSum load = new LoadSum(600, 150, 6000, 0, 375_000, Optional.empty());
+        String now = api.admin.send("GET /v1/history").expect(200).get("until").asString();
+        long start = HistoryPeriod.DAY.start(Instant.parse(now).toEpochMilli());
+        api.cluster.submit(
+                new Command.RecordLoad(
+                        new HistoryRow(start, 300, Map.of(), Map.of(own, load), false)),
+                Answer.Done.class);
+
+        JsonNode point =
+                tenant.send("GET /v1/volumes/a-1/history?period=month").expect(200).at("/points/0");
+        assertEquals(
+                List.of(2.0, 0.5, 20.0, 0.5),
+                Stream.of("reads", "writes", "readBytes", "waitMillis")
+                        .map(name -> point.get(name).asDouble())
+                        .toList());
+        tenant.send("GET /v1/volumes/b-1/history").expect(403);
+        api.admin.send("GET /v1/history?period=year").expect(400);
+        api.admin.send("GET /v1/history?server=unknown").expect(404);
     }
 
     @Test

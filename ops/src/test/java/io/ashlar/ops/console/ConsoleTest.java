@@ -102,7 +102,7 @@ class ConsoleTest {
             }
         }
         assertEquals(
-                "/v1/capacity /v1/rates /v1/servers /v1/space /v1/volumes /v1/volumes/x /v1/volumes/x/diagnosis",
+                "/v1/capacity /v1/history /v1/rates /v1/servers /v1/space /v1/volumes /v1/volumes/x /v1/volumes/x/diagnosis /v1/volumes/x/history",
                 String.join(" ", served.stream().sorted().toList()));
         String space = get("/v1/space?prefix=a-");
         assertTrue(space.contains("\"prefixes\":[]"), space);

@@ -201,20 +201,11 @@ class ConsoleIT {
             for (String latest : List.of("Reads 1.5k/s", "Written 2 MiB/s", "Mean 0.25 ms")) {
                 browser.awaitText("#rates", latest);
             }
-            assertTrue(
-                    browser.value("document.querySelector('#rates .line').getAttribute('d')")
-                            .asString()
-                            .startsWith("M"));
-            // A missing value and a pause both interrupt a line.
             assertEquals(
-                    "[[[0,1],[1000,2]],[[3000,0]],[[9000,4]]]",
+                    1500,
                     browser.value(
-                                    """
-                                    import('./chart.js').then(({ runs }) => runs(
-                                      [[0, 1], [1000, 2], [2000], [3000, 0], [9000, 4]]
-                                        .map(([at, reads]) => ({ at, rate: { reads } })), 'reads'))
-                                    """)
-                            .toString());
+                                    "Chart.getChart(document.querySelector('canvas')).data.datasets[0].data.at(-1).y")
+                            .asInt());
 
             browser.picture(PICTURES.resolve("many.png"));
             assertEquals(List.of(), browser.complaints());

@@ -77,6 +77,7 @@ public final class Applier {
             case Event.SelectorSet e -> SelectorChanges.set(tables, e);
             case Event.StoreSet e -> StoreChanges.set(tables, e);
             case Event.VerificationChanged e -> StoreChanges.verification(tables, e);
+            case Event.LoadRecorded e -> HistoryChanges.recorded(tables, e);
             case Event.StoreRemoved e -> StoreChanges.removed(tables, e);
             case Event.ReceiverAdded e -> ReceiverChanges.added(tables, e);
             case Event.ReceiverRemoved e -> ReceiverChanges.removed(tables, e);

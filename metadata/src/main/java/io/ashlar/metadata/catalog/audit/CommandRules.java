@@ -183,7 +183,7 @@ final class CommandRules {
                             .with("bandwidth", c.row().settings().bytesPerSecond())
                             .by(RUNNER);
             case Command.ProtectJob _, Command.RemoveSource _ -> step(RUNNER, CSI_CONTROLLER);
-            case Command.ApplySelectors _ -> step();
+            case Command.ApplySelectors _, Command.RecordLoad _ -> step();
             case Command.EndJob _,
                     Command.EndDrill _,
                     Command.CreateDrillVolume _,

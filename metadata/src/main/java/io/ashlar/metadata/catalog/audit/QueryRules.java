@@ -88,6 +88,7 @@ final class QueryRules {
                     Query.ListReceivers _,
                     Query.ListDeletedVolumes _,
                     Query.ShowUsage _,
+                    Query.ShowHistory _,
                     Query.ListHostPaths _,
                     Query.ListClients _,
                     Query.WantHandover _,

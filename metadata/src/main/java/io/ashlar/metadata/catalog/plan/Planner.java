@@ -5,6 +5,7 @@ import static io.ashlar.metadata.catalog.plan.Plan.Proposed;
 
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.HistoryRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.VersionRule;
@@ -62,6 +63,10 @@ public final class Planner {
             case Command.RemoveSelector c -> SelectorPlans.remove(tables, c);
             case Command.SetStore c -> StorePlans.set(tables, c);
             case Command.ChangeVerification c -> StorePlans.verification(tables, c);
+            case Command.RecordLoad c ->
+                    HistoryRule.isRecorded(tables, c.row())
+                            ? new Answered(new Answer.Done())
+                            : new Proposed(new Event.LoadRecorded(c.row()));
             case Command.RemoveStore c -> StorePlans.remove(tables, c);
             case Command.AddReceiver c -> ReceiverPlans.add(tables, c);
             case Command.RemoveReceiver c -> ReceiverPlans.remove(tables, c);

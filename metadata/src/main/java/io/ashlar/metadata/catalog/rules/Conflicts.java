@@ -175,6 +175,7 @@ public final class Conflicts {
                     Event.StoreRemoved _,
                     Event.StoreSet _,
                     Event.VerificationChanged _,
+                    Event.LoadRecorded _,
                     Event.SelectorsApplied _,
                     Event.ServerDraining _,
                     Event.ServerExpired _,

@@ -280,7 +280,7 @@ public final class CatalogStateMachine extends BaseStateMachine {
             List<Outcome> outcomes = tables.apply(applied, t -> Chronicle.apply(t, events));
             updateLastAppliedTermIndex(applied.term(), applied.index());
             longPolls.recheck();
-            replay.applied(events.size());
+            replay.applied(events);
             if (events.stream()
                     .anyMatch(each -> each.event().unwrapped() instanceof Event.VersionRaised)) {
                 LOG.info("the upgrade is finalized, and can no longer be rolled back");

@@ -70,6 +70,7 @@ final class ListQueries implements AutoCloseable {
                 || query instanceof Query.ReadOlderNewsPage
                 || query instanceof Query.FindSnapshots
                 || query instanceof Query.ShowContents
+                || query instanceof Query.ShowHistory
                 || (query instanceof Query.ListServers servers && servers.details())
                 || (query instanceof Query.ShowStatus status && !status.brief());
     }

@@ -1,7 +1,11 @@
 package io.ashlar.metadata.raft.machine;
 
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.model.HistoryRow;
 import io.ashlar.metadata.raft.protocol.Group;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
@@ -20,6 +24,9 @@ final class ReplayBound {
     private static final Logger LOG = LoggerFactory.getLogger(ReplayBound.class);
     private static final long TIMEOUT_MILLIS = 60_000;
 
+    /** This many servers or volumes in a row of the history cost as much as another event. */
+    private static final int ITEMS_PER_EVENT = 10;
+
     private Optional<RaftServer> server = Optional.empty();
     private long threshold = Long.MAX_VALUE;
     private long uncounted;
@@ -35,12 +42,18 @@ final class ReplayBound {
         uncounted = 0;
     }
 
-    /** Counts an applied entry with this many events. */
-    void applied(int events) {
-        uncounted += events - 1;
+    /** Counts an applied entry. */
+    void applied(List<Stamped> events) {
+        uncounted += events.stream().mapToInt(each -> weight(each.event())).sum() - 1;
         if (uncounted >= threshold) {
             snapshotSoon();
         }
+    }
+
+    private static int weight(Event event) {
+        return event instanceof Event.LoadRecorded(HistoryRow row)
+                ? 1 + (row.servers().size() + row.volumes().size()) / ITEMS_PER_EVENT
+                : 1;
     }
 
     /** Requests a snapshot, without waiting for it. */

@@ -12,6 +12,7 @@ import io.ashlar.ops.backup.api.SelectorRoutes;
 import io.ashlar.ops.backup.api.SourceRoutes;
 import io.ashlar.ops.health.api.AuditRoutes;
 import io.ashlar.ops.health.api.EventRoutes;
+import io.ashlar.ops.health.api.HistoryRoutes;
 import io.ashlar.ops.health.api.SafetyRoutes;
 import io.ashlar.ops.host.api.HostKeyRoutes;
 import io.ashlar.ops.machine.api.ClusterRoutes;
@@ -58,6 +59,7 @@ public final class Routes {
         routes.put("remotes", new RemoteRoutes().routes());
         routes.put("servers", new ServerRoutes(jobs, peers).routes());
         routes.put("safety", SafetyRoutes.routes());
+        routes.put("history", HistoryRoutes.routes());
         routes.put("events", EventRoutes.routes());
         routes.put("audit", AuditRoutes.routes());
         routes.put("jobs", JobRoutes.routes());

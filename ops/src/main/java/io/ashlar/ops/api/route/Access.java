@@ -72,6 +72,7 @@ public enum Access {
                     Query.ShowStatus _,
                     Query.ListServers _,
                     Query.ShowUsage _,
+                    Query.ShowHistory _,
                     Query.ListOperations _ ->
                     READ;
             case Query.ReadNews _, Query.ReadOlderNewsPage _ -> READ;

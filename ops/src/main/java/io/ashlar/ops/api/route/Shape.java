@@ -70,7 +70,7 @@ sealed interface Shape {
             case "String" -> Scalar.STRING;
             case "int", "Integer" -> Scalar.INT;
             case "long", "Long" -> Scalar.LONG;
-            case "double" -> Scalar.DOUBLE;
+            case "double", "Double" -> Scalar.DOUBLE;
             case "boolean", "Boolean" -> Scalar.BOOLEAN;
             default -> throw new IllegalStateException("no JSON form for " + type);
         };

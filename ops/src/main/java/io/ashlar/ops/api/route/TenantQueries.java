@@ -68,6 +68,7 @@ final class TenantQueries {
             case Query.ShowStatus q -> status(q);
             case Query.ListServers q -> servers(q);
             case Query.ShowUsage q -> usage(q);
+            case Query.ShowHistory q -> history(q);
             case Query.ReadNews q -> events(q);
             // ReadNews includes the older events.
             case Query.ReadOlderNewsPage _ -> new Answer.News(List.of(), 0);
@@ -265,6 +266,10 @@ final class TenantQueries {
                         new Query.ShowUsage(prefix, "", query.after(), query.limit()),
                         Answer.SpaceUsage.class);
         return new Answer.SpaceUsage(List.of(), all.prefixes(), all.volumes(), all.next());
+    }
+
+    private Answer history(Query.ShowHistory query) {
+        return about(query.volume().orElseThrow(() -> Access.refusal(query)), query);
     }
 
     private Answer events(Query.ReadNews query) {

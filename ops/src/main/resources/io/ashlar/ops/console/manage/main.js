@@ -2,22 +2,23 @@
  * Shows the page that the address names, and keeps it current.
  *
  * A page is an async function of the address. It reads what it needs, and returns a function that
- * builds { title, urgency, actions, above, rates, below }. `urgency` is the class that colours the
- * title. `rates` names the volume for the charts, or is '' for all. A page passes slow reads to
+ * builds { title, urgency, actions, above, charts, below }. `urgency` is the class that colours the
+ * title. `charts` comes from `chartsOf`. A page passes slow reads to
  * `later`, which returns their last result at once.
  */
 
 import { element } from '../dom.js';
-import { rateCharts, record } from '../rates.js';
+import { record } from '../rates.js';
 import { moment, sentence } from '../words.js';
 import { address } from './address.js';
 import { get, invalidate, loadToken, token } from './api.js';
+import { chartNodes, showCharts } from './charts.js';
 import { backups, backupSummary } from './pages/backups.js';
 import { audit, events, jobs, recentEvents } from './pages/history.js';
 import { overview } from './pages/overview.js';
 import { replication } from './pages/replication.js';
 import { safety } from './pages/safety.js';
-import { servers } from './pages/servers.js';
+import { server, servers } from './pages/servers.js';
 import { volume } from './pages/volume.js';
 import { volumes } from './pages/volumes.js';
 import { patch } from './patch.js';
@@ -26,10 +27,12 @@ import { asOf, quiet } from './widgets.js';
 
 const POLL_MILLIS = 3000;
 const SLOW_MILLIS = 2500;
-const PAGES = { overview, volumes, volume, servers, ...(anonymous ? { backups: backupSummary, events: recentEvents } : { safety, backups, replication, jobs, events, audit }) };
+const PAGES = { overview, volumes, volume, servers, server, ...(anonymous ? { backups: backupSummary, events: recentEvents } : { safety, backups, replication, jobs, events, audit }) };
+
+/** The pages of one object, whose name is in the address. */
+const SINGLE = ['volume', 'server'];
 
 const part = (id) => document.getElementById(id);
-const charts = rateCharts();
 
 let build;
 let slowReads;
@@ -40,10 +43,11 @@ let timer;
 let round = 0;
 
 function draw() {
-  const { title, urgency = '', actions, above, rates, below } = build();
-  const current = address().page?.replace(/^volume$/, 'volumes');
+  const { title, urgency = '', actions, above, charts, below } = build();
+  const { page } = address();
+  const current = SINGLE.includes(page) ? `${page}s` : page;
   document.title = `${title} · Ashlar`;
-  patch(part('pages'), Object.keys(PAGES).filter((name) => name !== 'volume' && !(['servers', 'safety', 'audit'].includes(name) && token?.prefix))
+  patch(part('pages'), Object.keys(PAGES).filter((name) => !SINGLE.includes(name) && !(['servers', 'safety', 'audit'].includes(name) && token?.prefix))
     .map((name) => element('a', { href: `#${name}`, 'aria-current': name === current && 'page' }, sentence(name))));
   patch(part('identity'), anonymous ? 'Read-only' : token && `${token.name} (${token.role})`);
   patch(part('title'), title);
@@ -51,8 +55,8 @@ function draw() {
   patch(part('actions'), actions);
   patch(part('above'), above);
   patch(part('below'), below);
-  part('rates').hidden = rates === undefined;
-  charts.show(rates);
+  part('rates').hidden = !charts;
+  if (charts) showCharts(charts);
 }
 
 function warn(why) {
@@ -82,7 +86,7 @@ function later(key, promise) {
 
 async function load() {
   const where = address();
-  if (!Object.hasOwn(PAGES, where.page) || (where.page === 'volume' && !where.name)) return () => ({ title: 'There is no such page' });
+  if (!Object.hasOwn(PAGES, where.page) || (SINGLE.includes(where.page) && !where.name)) return () => ({ title: 'There is no such page' });
   if (!token) await loadToken();
   const reads = slowReads;
   const laterHere = (key, promise) => (reads === slowReads ? later(key, promise) : promise.catch(() => {}));
@@ -127,7 +131,7 @@ function open() {
 
 if (secret || anonymous) {
   part('cluster').hidden = false;
-  part('rates').append(charts.node);
+  part('rates').append(...chartNodes);
   addEventListener('hashchange', open);
   addEventListener('invalidate', refresh);
   addEventListener('redraw', draw);

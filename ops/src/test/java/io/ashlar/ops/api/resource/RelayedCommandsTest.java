@@ -37,7 +37,7 @@ class RelayedCommandsTest {
             StartDrill StartJob StartOperation StartRewrite SwitchBalancer TakeVolume UpdateOperation
             UpdateRewrite
             RenewToken ConfirmHostKey CreateHostKey RemoveHostKey RotateHostKey
-            ChangeVerification
+            ChangeVerification RecordLoad
             ReplaceKeys Reseal AddReceiver RecordDelivery RemoveReceiver TestReceiver
             AbandonSource ChangeSource ClaimSource CreateFromSource RemoveSource ReportSource
             """;

@@ -4,6 +4,7 @@ import { bytes, count } from '../../words.js';
 import { remedies } from '../actions/remedies.js';
 import { create } from '../actions/volumes.js';
 import { clusterState, costly, loadToken, token } from '../api.js';
+import { chartsOf } from '../charts.js';
 import { buttons, facts, link, list, quiet, section, size, time, volumeLink } from '../widgets.js';
 import { eventList } from './history.js';
 
@@ -13,10 +14,11 @@ const DEFAULT_MIRRORS = 3;
 export async function overview(_, later) {
   const space = later('space', costly('space', { limit: ROWS }));
   const { top, events, room } = await (token.prefix ? ofTenant(later) : ofCluster(later));
+  const charts = chartsOf({}, later);
   return () => ({
     ...top(),
     actions: buttons(create()),
-    rates: '',
+    charts,
     below: [
       section(token.prefix ? 'Quota' : 'Capacity', false, room?.(), space(token.prefix ? quota : capacity)),
       section('Largest volumes', link('#volumes?sort=used', 'All volumes'), space(largest)),

@@ -3,7 +3,8 @@ import { state, use } from '../../servers.js';
 import { bytes } from '../../words.js';
 import { drain, enterMaintenance, exitMaintenance } from '../actions/cluster.js';
 import { PAGE, get } from '../api.js';
-import { buttons, failed, list, pager, section, size } from '../widgets.js';
+import { chartsOf } from '../charts.js';
+import { buttons, failed, link, list, pager, section, size } from '../widgets.js';
 
 export async function servers({ query: { cursor } }) {
   const page = await get('servers', { cursor, limit: PAGE });
@@ -11,7 +12,7 @@ export async function servers({ query: { cursor } }) {
   return () => ({
     title: 'Servers',
     above: [list(page.items, [
-      ['Server', (row) => row.name, '.long'],
+      ['Server', (row) => link(`#server/${row.name}`, row.name), '.long'],
       ['State', state],
       ['Zone', (row) => row.zone, '.wide'],
       ['NBD address', (row) => row.nbd, '.wide'],
@@ -29,4 +30,9 @@ export async function servers({ query: { cursor } }) {
       ['', (row) => buttons(drain(true, row.server, row), drain(false, row.server, row))],
     ], 'None')),
   });
+}
+
+export async function server({ name }, later) {
+  const charts = chartsOf({ server: name }, later);
+  return () => ({ title: `Server ${name}`, charts });
 }

@@ -7,6 +7,7 @@ import { remedies } from '../actions/remedies.js';
 import * as snapshot from '../actions/snapshots.js';
 import * as action from '../actions/volumes.js';
 import { all, costly, get, token } from '../api.js';
+import { chartsOf } from '../charts.js';
 import { commandLine } from '../dialog.js';
 import { anonymous } from '../session.js';
 import { buttons, facts, failed, link, list, quiet, section, size, time, volumeLink } from '../widgets.js';
@@ -44,6 +45,7 @@ export async function volume({ name }, later) {
   const clones = space.snapshots.length ? later('clones', costly('volumes', { parent: name, limit: MAX_CLONES })) : undefined;
   const schedules = !anonymous && later('snapshot schedules', all('snapshot-schedules', {}, costly));
   const backups = report ? () => recordedBackups(report) : backupsOf(found, stores, later, 5);
+  const charts = chartsOf({ volume: name }, later);
   const ifPrimary = (...actions) => !isReplica && buttons(...actions);
   return () => ({
     title: name,
@@ -54,7 +56,7 @@ export async function volume({ name }, later) {
       summary(found, space.volume, anonymous ? group : group && link(`#replication?prefix=${group}`, `${role ?? 'member'} of ${group}`)),
       diagnosis ? diagnosis(findings) : found.rewrite && [failed(found.rewrite), buttons(action.endRewrite('finish', name), action.endRewrite('undo', name))],
     ],
-    rates: name,
+    charts,
     below: [
       section('Clients', ifPrimary(action.publish(name)),
         attached(found),
