@@ -15,6 +15,13 @@ public interface LocalPeer {
     /** Whether this peer is the leader, or follows one. */
     boolean knowsLeader();
 
+    /**
+     * For a peer without a leader: whether the group goes on without it, because another peer leads
+     * or this machine was removed. It asks the others in the background, and returns their last
+     * answer.
+     */
+    boolean isLeftOut();
+
     /** Returns the receivers of notifications, with their secrets. */
     List<ReceiverRow> receivers();
 

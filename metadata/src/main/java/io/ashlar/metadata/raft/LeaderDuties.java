@@ -145,6 +145,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final ProblemLogger problemLogger = new ProblemLogger();
     private final ReadLease lease = new ReadLease();
     private final PeerLevels levels;
+    private final LeaderSearch leaderSearch;
     private final AgendaUpdater agenda;
     private final LoadRecorder load;
     private final LeaderCommands leaderCommands = new LeaderCommands(this::propose);
@@ -177,6 +178,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         this.backlog = new LogLagDetector(config.sessionTerm().toNanos() / 4);
         this.timer = new DutyTimer(config.sessionTerm());
         this.slowLeader = new SlowLeaderTransfer(config.id(), config.self().address());
+        this.leaderSearch = new LeaderSearch(config.tls());
         this.agenda = new AgendaUpdater(config.id());
         this.load = new LoadRecorder(config.id(), this::propose);
         this.levels =
@@ -270,6 +272,10 @@ final class LeaderDuties implements Leadership, AutoCloseable {
 
     boolean hasLeader() {
         return division().filter(d -> d.getLeaderId() != null).isPresent();
+    }
+
+    boolean isLeftOut() {
+        return leaderSearch.isLeftOut(others());
     }
 
     private Optional<DivisionInfo> division() {

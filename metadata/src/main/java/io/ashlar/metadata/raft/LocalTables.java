@@ -26,6 +26,11 @@ record LocalTables(LeaderDuties duties) implements LocalPeer {
     }
 
     @Override
+    public boolean isLeftOut() {
+        return duties.isLeftOut();
+    }
+
+    @Override
     public List<ReceiverRow> receivers() {
         return duties.tables()
                 .map(tables -> tables.read(view -> view.table(Schema.RECEIVERS).rows()))

@@ -30,6 +30,11 @@ class AuditJournalTest {
         }
 
         @Override
+        public boolean isLeftOut() {
+            return false;
+        }
+
+        @Override
         public List<ReceiverRow> receivers() {
             return List.of();
         }

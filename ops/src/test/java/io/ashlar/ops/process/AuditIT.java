@@ -1,6 +1,5 @@
 package io.ashlar.ops.process;
 
-import com.sun.net.httpserver.HttpServer;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.AuditEntry;
@@ -8,9 +7,8 @@ import io.ashlar.metadata.model.AuditFilter;
 import io.ashlar.metadata.model.AuditRow;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.cli.AuditedCommands;
+import io.ashlar.ops.health.notify.Webhook;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,25 +30,14 @@ class AuditIT {
         Files.createDirectory(scratch.resolve("main"));
         Files.createDirectory(scratch.resolve("spare"));
         Files.writeString(scratch.resolve("image"), "data".repeat(1 << 18));
-        HttpServer webhook =
-                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        webhook.createContext(
-                "/",
-                exchange -> {
-                    try (exchange) {
-                        exchange.sendResponseHeaders(200, -1);
-                    }
-                });
-        webhook.start();
-        try (Program _ = cluster.startRunner("r1", scratch)) {
+        try (Webhook webhook = new Webhook();
+                Program _ = cluster.startRunner("r1", scratch)) {
             AuditedCommands.assertRecords(
                     AuditedCommands.ON_SERVERS
                             .replace("DIR", scratch.toString())
-                            .replace("HOOK", "http://127.0.0.1:" + webhook.getAddress().getPort()),
+                            .replace("HOOK", webhook.url()),
                     this::run,
                     this::recordsOfTheUser);
-        } finally {
-            webhook.stop(0);
         }
     }
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.net.httpserver.HttpServer;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.backup.store.Backup;
 import io.ashlar.ops.backup.store.Backups;
@@ -13,10 +12,9 @@ import io.ashlar.ops.backup.store.ClusterRecord;
 import io.ashlar.ops.backup.store.ClusterRecords;
 import io.ashlar.ops.backup.store.RecoveryKit;
 import io.ashlar.ops.cluster.Tokens;
+import io.ashlar.ops.health.notify.Webhook;
 import io.ashlar.ops.process.DatabaseIT.Mounted;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +22,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -114,34 +111,20 @@ class ClusterRestoreIT {
 
     @Test
     void theNewClusterHasTheVolumesAndTheConfigurationAndContinuesTheBackups() throws IOException {
-        AtomicInteger messages = new AtomicInteger();
-        HttpServer hook =
-                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        hook.createContext(
-                "/",
-                exchange -> {
-                    try (exchange) {
-                        messages.incrementAndGet();
-                        exchange.sendResponseHeaders(204, -1);
-                    }
-                });
-        hook.start();
-        try {
+        try (Webhook hook = new Webhook()) {
             try (LocalCluster old = start("restore-lost", 1)) {
-                use(old, "http://127.0.0.1:" + hook.getAddress().getPort());
+                use(old, hook.url());
             }
-            int before = messages.get();
+            int before = hook.bodies.size();
             try (LocalCluster next = start("restore-new", 1)) {
                 restore(next);
                 Await.until(
                         "the receiver hears of the new cluster",
                         LIMIT,
-                        () -> messages.get() > before);
+                        () -> hook.bodies.size() > before);
                 checkConfiguration(next);
                 checkTakeover(next);
             }
-        } finally {
-            hook.stop(0);
         }
     }
 

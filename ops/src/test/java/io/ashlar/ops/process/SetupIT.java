@@ -4,13 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.net.httpserver.HttpServer;
+import io.ashlar.ops.health.notify.Webhook;
 import io.ashlar.ops.testing.ZipContent;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -128,23 +127,11 @@ class SetupIT extends LocalMachines {
         on(1, "host-key create nqn.2014-08.org.example:host >>secrets");
         shell(
                 "openssl rand -hex 16 >hook-path; openssl rand -hex 16 >hook-token; cat hook-* >>secrets");
-        HttpServer webhook =
-                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        webhook.createContext(
-                "/",
-                exchange -> {
-                    try (exchange) {
-                        exchange.sendResponseHeaders(200, -1);
-                    }
-                });
-        webhook.start();
-        try {
+        try (Webhook webhook = new Webhook()) {
             on(
                     1,
-                    "notify add chat --webhook http://127.0.0.1:%s/$(cat hook-path) --secret-file hook-token"
-                            .formatted(webhook.getAddress().getPort()));
-        } finally {
-            webhook.stop(0);
+                    "notify add chat --webhook %s/$(cat hook-path) --secret-file hook-token"
+                            .formatted(webhook.url()));
         }
         shell("! " + command(1, "notify test chat")); // its failure is logged
         String sources =
@@ -248,6 +235,47 @@ class SetupIT extends LocalMachines {
                         .replace("--first-port 20040", "--first-port 20010"));
         assertPeers(4, "node1", "node2", "node3");
         verify(4, "single");
+    }
+
+    @Test
+    void aReplacedMachineRaisesNoAlarmAboutTheQuorumEvenIfItReturns() throws IOException {
+        String quick =
+                "export ASHLAR_JAVA_OPTS=\"$ASHLAR_JAVA_OPTS -Dashlar.timeout.notification=5s\"; ";
+        List<String> tokens = ManualPage.tokens(shell(quick + setup(1, "init --name node1")));
+        shell(quick + setup(2, "join --name node2 " + tokens.getFirst()));
+        shell(quick + setup(3, "join --name node3 " + tokens.getLast()));
+        try (Webhook webhook = new Webhook()) {
+            on(1, "notify add admins --webhook " + webhook.url());
+            kill("node3");
+            Await.until(
+                    "the failure is announced",
+                    LIMIT,
+                    () -> webhook.bodies.toString().contains("server-down"));
+            shell(quick + setup(4, "join --replace node3 " + token(1)));
+            Await.until(
+                    "its end is announced",
+                    LIMIT,
+                    () -> webhook.bodies.getLast().contains("resolved"));
+
+            long returned = System.nanoTime();
+            try (Program old =
+                    start(quick + "exec bin/ashlar metadata --config node3/metadata.conf")) {
+                Await.until(
+                        "the old peer has had time for an alarm",
+                        LIMIT,
+                        () ->
+                                old.running()
+                                        && System.nanoTime() - returned
+                                                > Duration.ofSeconds(25).toNanos());
+            }
+            assertFalse(webhook.bodies.toString().contains("no-quorum"), webhook.bodies::toString);
+
+            kill("node[24]");
+            Await.until(
+                    "a real loss is announced",
+                    LIMIT,
+                    () -> webhook.bodies.getLast().contains("no-quorum"));
+        }
     }
 
     /** Kills the command as soon as each step has begun, and then lets it finish. */

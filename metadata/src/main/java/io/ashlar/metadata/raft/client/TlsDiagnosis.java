@@ -12,11 +12,13 @@ public final class TlsDiagnosis {
 
     private static final String REJECTED = "the other side refuses the certificate of this one";
 
+    private static final String REMOVED = "this machine was removed from the cluster";
+
     /** Maps fragments of library and JDK messages to explanations, the most specific first. */
     private static final Map<String, String> TLS = new LinkedHashMap<>();
 
     static {
-        TLS.put("was removed from the cluster", "this machine was removed from the cluster");
+        TLS.put("was removed from the cluster", REMOVED);
         TLS.put(
                 "not in the list of machines",
                 "the other side is not in this machine's list of machines: it was removed, or ashlar-agent does not run here");
@@ -66,5 +68,10 @@ public final class TlsDiagnosis {
                 .filter(known -> all.indexOf(known.getKey()) >= 0)
                 .map(Map.Entry::getValue)
                 .findFirst();
+    }
+
+    /** Whether a diagnosis says that the other side refuses a certificate that is valid. */
+    public static boolean isRefusalWithoutFault(String diagnosis) {
+        return diagnosis.equals(REJECTED) || diagnosis.equals(REMOVED);
     }
 }

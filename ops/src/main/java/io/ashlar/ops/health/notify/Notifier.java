@@ -162,10 +162,12 @@ public final class Notifier {
                         : read(new Query.ShowStatus(true), Answer.Status.class)
                                 .cluster()
                                 .toString();
+        // A leader elsewhere reports this peer, unless it was removed.
+        boolean quorum = knowsLeader || peer.isLeftOut();
         Set<UUID> told = new HashSet<>();
         for (ReceiverRow row : rows) {
             // A watchdog notices a lost quorum by the absence of the leader's pings.
-            if (!ReceiverSettings.isWatchdog(row) && reportQuorum(row, cluster, knowsLeader, now)) {
+            if (!ReceiverSettings.isWatchdog(row) && reportQuorum(row, cluster, quorum, now)) {
                 told.add(row.id());
             }
         }
@@ -202,7 +204,7 @@ public final class Notifier {
     }
 
     /** Returns whether the receiver now believes that this peer has no leader. */
-    private boolean reportQuorum(ReceiverRow row, String cluster, boolean knowsLeader, long now) {
+    private boolean reportQuorum(ReceiverRow row, String cluster, boolean quorum, long now) {
         List<Delivery.Announced> told =
                 memory.toldOfQuorum().contains(row.id())
                         ? List.of(new Delivery.Announced(Situation.NO_QUORUM, peerId))
@@ -211,7 +213,7 @@ public final class Notifier {
                 aboutQuorum.computeIfAbsent(
                         row.id(), _ -> session(row, new Delivery(told, "", 0), now));
         session.pollQuorum(
-                row, cluster, knowsLeader ? Situation.CALM : Situation.withoutLeader(peerId), now);
+                row, cluster, quorum ? Situation.CALM : Situation.withoutLeader(peerId), now);
         return !session.delivery().announced().isEmpty();
     }
 

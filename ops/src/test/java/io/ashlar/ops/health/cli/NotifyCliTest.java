@@ -2,23 +2,20 @@ package io.ashlar.ops.health.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.sun.net.httpserver.HttpServer;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.ops.cli.Remedies;
 import io.ashlar.ops.health.notify.CatalogPeer;
 import io.ashlar.ops.health.notify.Notifier;
+import io.ashlar.ops.health.notify.Webhook;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,23 +24,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs {@code ashlar notify} against a real notifier and a webhook on loopback. */
 class NotifyCliTest extends Remedies {
 
-    private final HttpServer webhook;
-    private final List<String> authorizations = new CopyOnWriteArrayList<>();
-    private volatile int status = 200;
+    @AutoClose private final Webhook webhook = new Webhook();
 
     NotifyCliTest(@TempDir Path peerDirectory) throws IOException {
-        webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        webhook.createContext(
-                "/",
-                exchange -> {
-                    try (exchange) {
-                        authorizations.add(
-                                String.valueOf(
-                                        exchange.getRequestHeaders().getFirst("Authorization")));
-                        exchange.sendResponseHeaders(status, -1);
-                    }
-                });
-        webhook.start();
+
         Notifier notifier =
                 new Notifier(
                         "m1",
@@ -58,15 +42,8 @@ class NotifyCliTest extends Remedies {
                 };
     }
 
-    @AfterEach
-    void stopWebhook() {
-        webhook.stop(0);
-    }
-
     private String add() {
-        return "notify add hook --webhook http://127.0.0.1:"
-                + webhook.getAddress().getPort()
-                + "/secret-path";
+        return "notify add hook --webhook " + webhook.url() + "/secret-path";
     }
 
     @Test
@@ -78,7 +55,7 @@ class NotifyCliTest extends Remedies {
                         "\ufeffmy-token\r\n",
                         StandardCharsets.UTF_16LE);
         succeeds(add() + " --secret-file " + token, "added hook");
-        assertEquals(List.of("Bearer my-token"), authorizations);
+        assertEquals(List.of("Bearer my-token"), webhook.authorizations);
         assertEquals(
                 List.of("hook", "webhook", "127.0.0.1", "ok"),
                 List.of(ashlar("notify list").lines().toList().getLast().split(" +")));
@@ -95,7 +72,7 @@ class NotifyCliTest extends Remedies {
 
     @Test
     void aReceiverThatRefusesTheTestMessageIsNotAdded() throws IOException {
-        status = 403;
+        webhook.status = 403;
         fails("HTTP status 403", add());
         assertEquals(0, json("-o json notify list").get("receivers").size());
     }
@@ -104,10 +81,10 @@ class NotifyCliTest extends Remedies {
     @Covers(problems = ProblemKind.RECEIVER_FAILING)
     void aReceiverThatFailsIsRepairedAndTested() {
         ashlar(add());
-        status = 500;
+        webhook.status = 500;
         fails("HTTP status 500", "notify test hook");
         finding("status", "notifications do not reach")
-                .perform("repair it", _ -> status = 200)
+                .perform("repair it", _ -> webhook.status = 200)
                 .run("notify test")
                 .assertGone();
         assertHealthy();

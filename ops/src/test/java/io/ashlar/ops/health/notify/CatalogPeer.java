@@ -19,6 +19,7 @@ public final class CatalogPeer implements LocalPeer {
     boolean knowsLeader = true;
     boolean hasAppliedLog = true;
     boolean losesProposals;
+    boolean leftOut;
 
     public CatalogPeer(MetadataClient cluster, TablesView tables) {
         this.cluster = cluster;
@@ -33,6 +34,11 @@ public final class CatalogPeer implements LocalPeer {
     @Override
     public boolean knowsLeader() {
         return knowsLeader;
+    }
+
+    @Override
+    public boolean isLeftOut() {
+        return leftOut;
     }
 
     @Override

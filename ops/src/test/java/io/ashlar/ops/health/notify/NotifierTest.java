@@ -186,6 +186,22 @@ final class NotifierTest {
     }
 
     @Test
+    void aDeadServerWithAThousandVolumesIsOneMessage() {
+        for (int n = 0; n < 998; n++) {
+            submit(
+                    new Command.CreateVolume(
+                            UUID.randomUUID(), "v" + n, 1 << 20, 0, new VolumePolicy(3, 1)));
+        }
+        down(3);
+        assertEquals(List.of("server-down (s3) and 1 more"), after(300));
+        assertTrue(
+                messages.getLast().text().contains("1000 volumes are degraded"),
+                messages.getLast()::text);
+        up(3);
+        assertEquals(List.of("resolved: server-down (s3) and 1 more"), after(300));
+    }
+
+    @Test
     void aShortRestartIsNoNews() {
         down(3);
         assertEquals(List.of(), after(10));
@@ -235,6 +251,14 @@ final class NotifierTest {
         assertEquals(List.of("no-quorum (m1)"), after(600));
         peer.knowsLeader = true;
         assertEquals(List.of("resolved: no-quorum (m1)"), after(600));
+    }
+
+    @Test
+    void aPeerWithoutWhichTheGroupGoesOnReportsNoLostQuorum() {
+        peer.leads = false;
+        peer.knowsLeader = false;
+        peer.leftOut = true;
+        assertEquals(List.of(), after(600));
     }
 
     @Test
