@@ -6,14 +6,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.HistoryPeriod;
+import io.ashlar.metadata.model.HistoryRow;
+import io.ashlar.metadata.model.LoadSum;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.attach.BulkClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -58,6 +68,7 @@ class ConsoleTruthIT extends ConsoleUser {
             assertAll(
                     Stream.<Executable>of(
                                     this::aDrainThatCannotHappenFails,
+                                    this::theChartsShowThePastWithItsGaps,
                                     this::aRestoreHasTheSettingsOfItsBackup,
                                     this::aVolumeWithoutBackupsIsNotListedOrCalledSafe,
                                     this::theSecondEditorSeesTheChangeAndGoesOn,
@@ -66,7 +77,9 @@ class ConsoleTruthIT extends ConsoleUser {
                                     this::aRunOfAScheduleIsFollowedToItsEnd,
                                     () -> anInstantRestoreLastsAsLongAsItsCopy(store),
                                     () -> aDamagedBackupIsMarked(store),
-                                    this::maintenanceEndsWithoutTheServer)
+                                    this::aCancelledAndAKilledJobSaySo,
+                                    this::maintenanceEndsWithoutTheServer,
+                                    this::aSnapshotThatFailsAgainSaysSo)
                             .map(check ->
                                     () -> {
                                         browser.value("document.querySelector('dialog').close()");
@@ -105,6 +118,41 @@ class ConsoleTruthIT extends ConsoleUser {
         assertContains(cluster.ashlar("job", "list"), "server=server-3");
         assertContains(cluster.ashlar("events"), "the job evacuateServer of server-3 failed");
         cluster.ashlar("server", "undrain", "server-3");
+    }
+
+    private void theChartsShowThePastWithItsGaps() {
+        long step = HistoryPeriod.DAY.intervalMillis();
+        long first = HistoryPeriod.DAY.start(System.currentTimeMillis()) - 101 * step;
+        for (int n : IntStream.rangeClosed(0, 99).filter(n -> n < 2 || n >= 40).toArray()) {
+            LoadSum load =
+                    new LoadSum(
+                            300 * (n + 1),
+                            0,
+                            0,
+                            0,
+                            0,
+                            Optional.of(new LoadSum.Space(n * MIB, 1000 * MIB)));
+            HistoryRow row =
+                    new HistoryRow(
+                            first + n * step,
+                            300,
+                            Map.of(new ServerId("server-1"), load),
+                            Map.of(),
+                            false);
+            cluster.metadata().submit(new Command.RecordLoad(row), Answer.Done.class);
+        }
+        visit("servers");
+        browser.click("//a[.='server-1']");
+        browser.awaitText("#rates", "288 MiB a day. At that rate, the space runs out on");
+        assertEquals(
+                "[1,2,null,41]",
+                browser.value(
+                                "Chart.getChart(document.querySelector('canvas')).data.datasets[0].data.slice(0, 4).map(({ y }) => y)")
+                        .toString());
+        browser.picture(Path.of("target", "console", "history.png"));
+        browser.click("//a[.='Month']");
+        browser.awaitText("#rates [aria-current]", "Month");
+        browser.awaitText("#rates", "space");
     }
 
     private void aRestoreHasTheSettingsOfItsBackup() {
@@ -259,6 +307,68 @@ class ConsoleTruthIT extends ConsoleUser {
         assertContains(browser.text("#title"), "db: backups are or may be damaged");
         assertContains(cluster.ashlarFails("safety"), browser.text("#title"));
         browser.picture(Path.of("target", "console", "safety.png"));
+    }
+
+    private void aCancelledAndAKilledJobSaySo() {
+        cluster.createVolume("slow", "192MiB", "--mirrors", "1");
+        for (String snapshot : List.of("slow@good", "slow@bad")) {
+            byte[] data = new byte[MIB];
+            new Random(snapshot.hashCode()).nextBytes(data);
+            try (BulkClient client = cluster.attach("server-1", "slow")) {
+                for (long offset = 0; offset < 192 * MIB; offset += MIB) {
+                    client.write(offset, data, 0, MIB);
+                }
+                client.flush();
+            }
+            cluster.ashlar("snapshot", "create", snapshot);
+        }
+        cluster.ashlar("volume", "set", "slow", "--bandwidth", "8MiB");
+        String page = browser.value("location.origin + location.pathname").asString();
+        try (Program doomed = cluster.daemon("api", "--listen", "127.0.0.1:0")) {
+            browser.open(ConsoleIT.address(doomed));
+            ConsoleIT.signIn(browser, token("eve"));
+            browser.awaitText("main", "Recent events");
+            visit("volume/slow");
+            act("Revert slow to good", "confirm", "slow");
+            browser.awaitText("#activity", " %");
+            doomed.kill();
+            browser.awaitText("#activity", "no answer");
+        } finally {
+            browser.open(page + "#jobs");
+        }
+        Await.until(
+                "the job is interrupted",
+                Duration.ofMinutes(1),
+                () -> cluster.ashlar("job", "list").contains("interrupted"));
+        browser.awaitText("#below tbody tr", "interrupted");
+
+        visit("volume/slow");
+        act("Finish");
+        browser.awaitText("#activity", " %");
+        browser.value("window.confirm = () => true");
+        browser.click("//aside//button[.='Cancel']");
+        browser.awaitText("#activity", "(slow): cancelled");
+        assertContains(cluster.ashlar("job", "list"), "cancelled");
+
+        cluster.ashlar("volume", "set", "slow", "--bandwidth", "0");
+        cluster.ashlar("rewrite", "finish", "slow");
+        visit("jobs");
+        browser.awaitText("#below tbody tr:nth-child(2)", "succeeded");
+        assertFalse(cluster.ashlar("job", "list").contains("interrupted"));
+    }
+
+    private void aSnapshotThatFailsAgainSaysSo() {
+        cluster.createVolume("lost", "1MiB", "--mirrors", "1");
+        cluster.attach("server-1", "lost").close();
+        cluster.kill(cluster.volume("lost").mirrors().getFirst().server());
+        visit("volume/lost");
+        fill("Take a snapshot", "name", "never");
+        send();
+        browser.awaitText("dialog", "'lost@never' was not taken within 30 s");
+        cluster.ashlar("snapshot", "delete", "lost@never");
+        send();
+        browser.awaitText("dialog", "what it created has failed or was deleted");
+        assertFalse(cluster.ashlar("snapshot", "list", "lost").contains("never"));
     }
 
     private void maintenanceEndsWithoutTheServer() {
