@@ -222,7 +222,24 @@ class ConsoleActionsIT extends ConsoleUser {
             assertEquals("", browser.violations(), page);
             browser.emulate(1280, 900, "light");
             assertEquals("", browser.violations(), page);
+            assertEquals("[]", controlsThatTabMisses(), page);
         }
+    }
+
+    private String controlsThatTabMisses() {
+        int count =
+                browser.value(
+                                """
+                                (window.missed = new Set([...document.querySelectorAll('main *')].filter((node) =>
+                                  (node.onclick || node.matches('a, button, input, select')) && node.checkVisibility() && !node.disabled))).size
+                                """)
+                        .asInt();
+        browser.value(
+                "(document.getElementById('title').focus(), onkeyup = () => missed.delete(document.activeElement), 0)");
+        browser.type("\t".repeat(count));
+        return browser.value(
+                        "[...missed].filter((node) => node.isConnected).map((node) => node.outerHTML)")
+                .toString();
     }
 
     private void checkRoles(LocalCluster cluster) {
@@ -240,7 +257,7 @@ class ConsoleActionsIT extends ConsoleUser {
         assertFalse(browser.text("header").contains("Servers"));
         assertFalse(browser.text("header").contains("Audit"));
         for (String page :
-                PAGES.stream().filter(name -> !name.matches("servers|safety|audit")).toList()) {
+                PAGES.stream().filter(name -> !name.matches("server.*|safety|audit")).toList()) {
             visit(page);
             assertFalse(browser.text("main").contains("secret"), page);
         }
