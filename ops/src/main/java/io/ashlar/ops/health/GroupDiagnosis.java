@@ -95,7 +95,7 @@ public final class GroupDiagnosis {
     private static String remedy(PeerState peer) {
         return switch (peer.role()) {
             case UNREACHABLE ->
-                    "Restart it. If its machine or disk is lost, run 'ashlar machine token' here, and 'ashlar join TOKEN --replace NAME' on a new machine. In a cluster that 'ashlar init' has not set up, restart it with an empty --dir.";
+                    "Restart it. If its machine or disk is lost, run 'ashlar machine token' here, and 'ashlar join TOKEN --replace NAME' on a new machine. If a fourth member has joined already, run 'ashlar machine remove NAME' instead. In a cluster that 'ashlar init' has not set up, restart it with an empty --dir.";
             case SILENT -> "Check its machine, and restart the peer if it stays unresponsive.";
             case REFUSING ->
                     "Give it and this machine valid certificates from the same certificate authority.";

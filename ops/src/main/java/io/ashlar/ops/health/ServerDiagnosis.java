@@ -135,9 +135,10 @@ public record ServerDiagnosis(ServerId server, ClusterTables cluster) {
                         why,
                         "After "
                                 + after()
-                                + " of downtime, its mirrors are rebuilt on other servers that have"
-                                + " space.",
-                        "Restart " + server + ". Only the blocks that changed are resynced.");
+                                + " of downtime, each mirror is rebuilt if another server has space and no copy of it yet.",
+                        "Restart "
+                                + server
+                                + ". Only the blocks that changed are resynced. If it is permanently lost, replace its machine or add a server.");
     }
 
     /**

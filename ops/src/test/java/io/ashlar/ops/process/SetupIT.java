@@ -238,6 +238,28 @@ class SetupIT extends LocalMachines {
     }
 
     @Test
+    void aMachineThatJoinsBesideALostOneIsLedToTakeItsPlace() {
+        List<String> tokens = ManualPage.tokens(shell(setup(1, "init --name node1")));
+        shell(setup(2, "join --name node2 " + tokens.getFirst()));
+        shell(setup(3, "join --name node3 " + tokens.getLast()));
+        kill("node1");
+
+        String join = setup(4, "join --name node4 " + token(2));
+        assertContains(shell(join.replaceFirst(" --device .*", "")), "data is in " + scratch);
+        assertContains(
+                shell("! " + join), "--dir " + scratch.resolve("node4") + "; to add a device");
+        assertContains(
+                shell(join.replaceFirst(" --device .*", "")),
+                "is not redundant\nnext: ashlar explain");
+        assertContains(on(2, "explain || true"), "'ashlar machine remove NAME'");
+        on(2, "machine remove node1");
+        Await.until(
+                "the fourth peer is a member",
+                LIMIT,
+                () -> on(2, "status || true").contains("node4@"));
+    }
+
+    @Test
     void aReplacedMachineRaisesNoAlarmAboutTheQuorumEvenIfItReturns() throws IOException {
         String quick =
                 "export ASHLAR_JAVA_OPTS=\"$ASHLAR_JAVA_OPTS -Dashlar.timeout.notification=5s\"; ";

@@ -140,7 +140,8 @@ public final class DoctorCommand implements Callable<Integer> {
         return new Warning(
                 "metadata",
                 peer.address().toString(),
-                "metadata peer %s: start it again, or correct --metadata".formatted(peer));
+                "metadata peer %s: start it again, or correct --metadata; if its machine is lost, see 'ashlar explain'"
+                        .formatted(peer));
     }
 
     public static boolean listens(HostPort address) {

@@ -3,6 +3,7 @@ package io.ashlar.ops.machine.setup;
 import static io.ashlar.ops.cli.config.HostConfigFiles.pathLine;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.ashlar.common.config.ShellWord;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
@@ -53,7 +54,13 @@ final class ConfigFiles {
             throw new StorageException(
                     ErrorCode.ALREADY_EXISTS,
                     "this machine was set up with other options, and only that command can be repeated: "
-                            + earlier.get());
+                            + earlier.get()
+                            + (machine.config().equals(machine.data())
+                                    ? " --dir " + ShellWord.of(machine.config().toString())
+                                    : "")
+                            + "; to add a device or change an option, edit the files in "
+                            + machine.config()
+                            + " and restart the daemon");
         }
         for (String name : NAMES) {
             if (Files.exists(file(name), NOFOLLOW_LINKS)) {

@@ -1,5 +1,6 @@
 package io.ashlar.ops.machine.setup;
 
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.Warning;
 import java.util.ArrayList;
@@ -11,7 +12,7 @@ import java.util.Optional;
  *
  * @param console the URL of a member's console and API
  * @param tokens the join tokens for the next machines
- * @param redundant whether the metadata group has three peers; a host does not know
+ * @param redundant whether the metadata group has three peers that answer; a host does not know
  */
 public record SetupReport(
         String name,
@@ -41,6 +42,10 @@ public record SetupReport(
         }
         if (redundant.get()) {
             return "the metadata group is redundant\nnext: ashlar status, ashlar store add, ashlar volume create";
+        }
+        if (problems.stream()
+                .anyMatch(warning -> warning.kind().equals(ProblemKind.PEER_DOWN.id()))) {
+            return "the metadata group is not redundant\nnext: ashlar explain";
         }
         return "the cluster is not yet redundant: it needs three machines\nnext: "
                 + (tokens.isEmpty()

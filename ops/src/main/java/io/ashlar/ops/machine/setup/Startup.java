@@ -10,6 +10,7 @@ import io.ashlar.dataplane.server.ServerIdentity;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.raft.ListedPeers;
 import io.ashlar.metadata.raft.MetadataPeer;
 import io.ashlar.metadata.raft.PeerAddress;
@@ -100,11 +101,27 @@ public record Startup(Installation machine, MachinePlan plan, Consumer<String> p
         for (DeviceDirectory device : plan.devices()) {
             mounts.warning(device.realPath()).ifPresent(warnings::add);
         }
+        if (plan.devices().isEmpty()) {
+            warnings.add(
+                    new Warning(
+                            "device-mount",
+                            machine.server().toString(),
+                            "no --device was given, so the volumes' data is in "
+                                    + machine.server()));
+        }
+        GroupPeers group = GroupPeers.read(cluster);
+        List<HostPort> down = PortProbe.blocked(group.addresses());
+        down.forEach(peer ->
+                warnings.add(
+                        new Warning(
+                                ProblemKind.PEER_DOWN.id(),
+                                peer.toString(),
+                                "the metadata peer at " + peer + " does not answer")));
         return new SetupReport(
                 plan.name(),
                 Optional.of("https://" + plan.at(plan.ports().api())),
                 first ? tokens(client) : List.of(),
-                Optional.of(GroupPeers.read(cluster).names().size() >= MachineList.METADATA_PEERS),
+                Optional.of(down.isEmpty() && group.names().size() >= MachineList.METADATA_PEERS),
                 warnings);
     }
 
