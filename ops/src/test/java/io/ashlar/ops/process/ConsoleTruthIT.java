@@ -126,12 +126,12 @@ class ConsoleTruthIT extends ConsoleUser {
         for (int n : IntStream.rangeClosed(0, 99).filter(n -> n < 2 || n >= 40).toArray()) {
             LoadSum load =
                     new LoadSum(
-                            300 * (n + 1),
+                            300L * (n + 1),
                             0,
                             0,
                             0,
                             0,
-                            Optional.of(new LoadSum.Space(n * MIB, 1000 * MIB)));
+                            Optional.of(new LoadSum.Space((long) n * MIB, 1000L * MIB)));
             HistoryRow row =
                     new HistoryRow(
                             first + n * step,
