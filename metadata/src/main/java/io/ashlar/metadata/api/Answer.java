@@ -70,7 +70,6 @@ import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.ReplicationView;
 import io.ashlar.metadata.model.replication.settings.GroupSettings;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -673,7 +672,7 @@ public sealed interface Answer {
         }
 
         /** Returns when no space is left at that growth, if that is within ten years. */
-        public Optional<Instant> full() {
+        public Optional<Long> fullMillis() {
             return growthBytesPerDay
                     .filter(growth -> growth > 0)
                     .flatMap(growth ->
@@ -684,9 +683,7 @@ public sealed interface Answer {
                                             (double) (space.usableBytes() - space.usedBytes())
                                                     / growth))
                     .filter(days -> days < 3650)
-                    .map(days ->
-                            Instant.ofEpochMilli(
-                                    nowMillis + (long) (days * Duration.ofDays(1).toMillis())));
+                    .map(days -> nowMillis + (long) (days * Duration.ofDays(1).toMillis()));
         }
 
         /** One interval. */

@@ -21,7 +21,6 @@ import io.ashlar.metadata.model.LoadSum;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.table.Schema;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -209,11 +208,10 @@ class LoadHistoryTest {
         for (int hour = 1; hour <= 24; hour++) {
             report(1, hour * GIB);
             run(DAY / 24, STEP / 2);
-            assertEquals(hour > 1, show(HistoryPeriod.DAY).full().isPresent());
+            assertEquals(hour > 1, show(HistoryPeriod.DAY).fullMillis().isPresent());
         }
         assertEquals(
-                Optional.of(Instant.ofEpochMilli(cluster.now + 76 * DAY / 24)),
-                show(HistoryPeriod.MONTH).full());
+                Optional.of(cluster.now + 76 * DAY / 24), show(HistoryPeriod.MONTH).fullMillis());
 
         cluster.now += DAY;
         assertEquals(Optional.empty(), show(HistoryPeriod.MONTH).growthBytesPerDay());

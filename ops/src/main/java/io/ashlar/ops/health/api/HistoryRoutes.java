@@ -129,6 +129,6 @@ public final class HistoryRoutes {
                 period.intervalMillis() / 1000,
                 found.points().stream().map(HistoryPoint::of).toList(),
                 found.growthBytesPerDay(),
-                found.full().map(Instant::toString));
+                found.fullMillis().map(Instant::ofEpochMilli).map(Instant::toString));
     }
 }
