@@ -141,11 +141,11 @@
                   <groupId>org.webjars.npm</groupId>
                   <artifactId>chart.js</artifactId>
                   <version>${chart-js.version}</version>
-                  <includes>**/LICENSE.md</includes>
+                  <includes>**/LICENSE*</includes>
                   <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
                   <fileMappers>
                     <org.codehaus.plexus.components.io.filemappers.MergeFileMapper>
-                      <targetName>LICENSE-Chart.js.md</targetName>
+                      <targetName>LICENSE-Chart.js</targetName>
                     </org.codehaus.plexus.components.io.filemappers.MergeFileMapper>
                   </fileMappers>
                 </artifactItem>
