@@ -71,7 +71,9 @@ class FailoverTest {
             HistoryRow row =
                     HistorySamples.ROW.at(
                             HistoryPeriod.DAY.start(System.currentTimeMillis() - 3_600_000));
-            client.submit(new Command.RecordLoad(row), Answer.Done.class);
+            // A new group refuses it until the cluster is formed.
+            TestGroup.await(
+                    () -> client.submit(new Command.RecordLoad(row)) instanceof Answer.Done);
             Query query =
                     new Query.ShowHistory(HistoryPeriod.DAY, Optional.empty(), Optional.empty());
             List<Answer.History.Point> expected =
